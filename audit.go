@@ -26,16 +26,14 @@ func (r *Record) Contents(owner graph.OwnerID) (hash [16]byte, ok bool, err erro
 	if len(rows) == 0 {
 		return hash, false, nil
 	}
-	m, err := graph.DecodeManifest(sortedRows(rows)[:1])
-	if err != nil {
-		return hash, false, err
-	}
-	return m.ContentHash, true, nil
+	graph.SortRows(rows)
+	hash, err = graph.ContentsOf(rows[0])
+	return hash, err == nil, err
 }
 
 // Differences returns how many rows of an owner are not what facts make of them.
 func (r *Record) Differences(facts *graph.OwnerFacts) (int, error) {
-	diff, err := changes(r.base.owners[facts.Owner()], facts.Rows())
+	diff, err := changes(r.base.owners[facts.Owner()], facts)
 	return len(diff), err
 }
 

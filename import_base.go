@@ -1,7 +1,6 @@
 package codegraph
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"sync"
@@ -82,20 +81,9 @@ func (b *base) adopt(other *base) {
 	maps.Copy(b.owners, other.owners)
 }
 
-// sortedRows sorts the F rows of one owner in place: by part.
-func sortedRows(rows []graph.Row) []graph.Row {
-	slices.SortFunc(rows, func(a, b graph.Row) int { return bytes.Compare(a.Key, b.Key) })
-	return rows
-}
-
-// changes returns the rows that turn what the base has of an owner into rows.
-func changes(old, rows []graph.Row) ([]graph.Row, error) {
-	if len(old) == 0 {
-		return graph.Diff(nil, nil, rows), nil
-	}
-	m, err := graph.DecodeManifest(sortedRows(old))
-	if err != nil {
-		return nil, err
-	}
-	return graph.Diff(m, old, rows), nil
+// changes returns the rows that turn what the base has of an owner into what it says now; nil if it
+// says nothing any more.
+func changes(old []graph.Row, now *graph.OwnerFacts) ([]graph.Row, error) {
+	graph.SortRows(old)
+	return graph.Diff(old, now)
 }

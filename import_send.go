@@ -1,7 +1,6 @@
 package codegraph
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -85,7 +84,7 @@ func (im *Import) Put(ctx context.Context, facts *graph.OwnerFacts) error {
 	if err != nil {
 		return err
 	}
-	diff, err := changes(old, facts.Rows())
+	diff, err := changes(old, facts)
 	if err != nil {
 		return err
 	}
@@ -93,7 +92,14 @@ func (im *Import) Put(ctx context.Context, facts *graph.OwnerFacts) error {
 }
 
 func (im *Import) write(ctx context.Context, rows []graph.Row) error {
+	counts := make([]int, len(im.lanes))
+	for _, r := range rows {
+		counts[im.laneOf(graph.RowSlot(r.Key))]++
+	}
 	perLane := make([][]graph.Row, len(im.lanes))
+	for i, n := range counts {
+		perLane[i] = make([]graph.Row, 0, n)
+	}
 	for _, r := range rows {
 		i := im.laneOf(graph.RowSlot(r.Key))
 		perLane[i] = append(perLane[i], r)
@@ -168,10 +174,10 @@ func (im *Import) wait(ctx context.Context, size int64) error {
 // replica a search for every row. The caller holds l.mu.
 func (im *Import) cut(l *lane) *graph.Batch {
 	l.seq++
-	slices.SortFunc(l.rows, func(a, b graph.Row) int { return bytes.Compare(a.Key, b.Key) })
+	graph.SortRows(l.rows)
 	b := &graph.Batch{Import: im.ID(), Attempt: im.Attempt(), Seq: l.seq, Repo: im.RepoID(),
 		Rows: l.rows}
-	l.rows, l.size = nil, 0
+	l.rows, l.size = make([]graph.Row, 0, len(l.rows)), 0
 	return b
 }
 

@@ -3,6 +3,7 @@ package graph
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"path"
 	"slices"
 	"strings"
@@ -36,21 +37,33 @@ type OwnerRef struct {
 
 // Rows returns all rows of the owner, F rows last, each group sorted by key. Equal facts give equal
 // rows (G5).
-func (f *OwnerFacts) Rows() []Row {
+func (f *OwnerFacts) Rows() []Row { return f.rows(func(*Vertex) bool { return true }) }
+
+// rows is Rows with the X rows of only some fragments. The others come in order and need no sort.
+func (f *OwnerFacts) rows(indexed func(*Vertex) bool) []Row {
 	owner, vs := f.Owner(), f.fragments()
-	var rows []Row
-	for _, v := range vs {
-		rows = append(rows, Row{vertexRowKey(RowVertex, v.ID, owner), EncodeFragment(v)})
+	fragments := make([]Row, len(vs))
+	var docs []Row
+	index := []Row{repoRow(f.Repo, f.Home, owner)}
+	for i, v := range vs {
+		fragments[i] = Row{vertexRowKey(RowVertex, v.ID, owner), EncodeFragment(v)}
 		if v.Doc != "" {
-			rows = append(rows, Row{vertexRowKey(RowDoc, v.ID, owner), EncodeDoc(clip(v.Doc))})
+			docs = append(docs, Row{vertexRowKey(RowDoc, v.ID, owner), EncodeDoc(clip(v.Doc))})
 		}
-		rows = indexRows(owner, v, rows)
+		if indexed(v) {
+			index = indexRows(owner, v, index)
+		}
 	}
-	rows = f.edgeRows(owner, rows)
-	rows = append(rows, repoRow(f.Repo, f.Home, owner))
+	SortRows(index)
+	index = slices.CompactFunc(index, func(a, b Row) bool { return bytes.Equal(a.Key, b.Key) })
+	out, in := f.edgeRows(owner)
+	return slices.Concat(docs, in, fragments, out, index,
+		f.manifestRows(owner, vs, [...][]Row{fragments, docs, out, in}))
+}
+
+// SortRows sorts rows by key.
+func SortRows(rows []Row) {
 	slices.SortFunc(rows, func(a, b Row) int { return bytes.Compare(a.Key, b.Key) })
-	rows = slices.CompactFunc(rows, func(a, b Row) bool { return bytes.Equal(a.Key, b.Key) })
-	return append(rows, f.manifestRows(owner, vs, rows)...)
 }
 
 // repoRow lists an owner under its repository.
@@ -71,10 +84,7 @@ func (f *OwnerFacts) fragments() []*Vertex {
 		vs[i] = &f.Vertices[i]
 	}
 	slices.SortStableFunc(vs, func(a, b *Vertex) int {
-		if c := bytes.Compare(a.ID[:], b.ID[:]); c != 0 {
-			return c
-		}
-		return cmp.Compare(a.Span.Line, b.Span.Line)
+		return cmp.Or(compareIDs(&a.ID, &b.ID), cmp.Compare(a.Span.Line, b.Span.Line))
 	})
 	return slices.CompactFunc(vs, func(a, b *Vertex) bool { return a.ID == b.ID })
 }
@@ -126,24 +136,23 @@ func IndexValues(ix Index, v *Vertex) []string {
 	return nil
 }
 
-func (f *OwnerFacts) edgeRows(owner OwnerID, rows []Row) []Row {
-	merged := MergeEdges(f.Edges)
-	edges := pointers(merged)
+func (f *OwnerFacts) edgeRows(owner OwnerID) (out, in []Row) {
+	edges := pointers(MergeEdges(f.Edges))
 	for i := 0; i < len(edges); {
 		n := i
 		for n < len(edges) && edges[n].Src == edges[i].Src {
 			n++
 		}
 		for part, value := range encodeOut(edges[i:n]) {
-			rows = append(rows, Row{edgeRowKey(RowOut, edges[i].Src, owner, part), value})
+			out = append(out, Row{edgeRowKey(RowOut, edges[i].Src, owner, part), value})
 		}
 		i = n
 	}
 	slices.SortFunc(edges, func(a, b *Edge) int {
-		if c := bytes.Compare(a.Dst[:], b.Dst[:]); c != 0 {
+		if c := compareIDs(&a.Dst, &b.Dst); c != 0 {
 			return c
 		}
-		return cmp.Or(cmp.Compare(a.Type, b.Type), bytes.Compare(a.Src[:], b.Src[:]))
+		return cmp.Or(cmp.Compare(a.Type, b.Type), compareIDs(&a.Src, &b.Src))
 	})
 	for i := 0; i < len(edges); {
 		n := i
@@ -151,11 +160,11 @@ func (f *OwnerFacts) edgeRows(owner OwnerID, rows []Row) []Row {
 			n++
 		}
 		for part, value := range encodeIn(edges[i:n]) {
-			rows = append(rows, Row{edgeRowKey(RowIn, edges[i].Dst, owner, part), value})
+			in = append(in, Row{edgeRowKey(RowIn, edges[i].Dst, owner, part), value})
 		}
 		i = n
 	}
-	return rows
+	return out, in
 }
 
 // pointers are what is sorted instead of edges, which are large.
@@ -192,19 +201,30 @@ func MergeEdges(in []Edge) []Edge {
 		out = append(out, e)
 	}
 	for i := range out {
-		s := slices.Clone(out[i].Sites)
-		slices.SortFunc(s, compareSites)
+		s := out[i].Sites
+		if !slices.IsSortedFunc(s, compareSites) {
+			s = slices.SortedFunc(slices.Values(s), compareSites)
+		}
 		out[i].Sites = s[:min(len(s), MaxSites)]
 	}
 	return out
 }
 
 func compareEdge(a, b *Edge) int {
-	if c := bytes.Compare(a.Src[:], b.Src[:]); c != 0 {
+	if c := compareIDs(&a.Src, &b.Src); c != 0 {
 		return c
 	}
 	if a.Type != b.Type {
 		return cmp.Compare(a.Type, b.Type)
 	}
-	return bytes.Compare(a.Dst[:], b.Dst[:])
+	return compareIDs(&a.Dst, &b.Dst)
+}
+
+// compareIDs is bytes.Compare without a call: sorts of edges do little else.
+func compareIDs(a, b *VertexID) int {
+	x, y := binary.BigEndian.Uint64(a[:]), binary.BigEndian.Uint64(b[:])
+	if x == y {
+		x, y = binary.BigEndian.Uint64(a[8:]), binary.BigEndian.Uint64(b[8:])
+	}
+	return cmp.Compare(x, y)
 }

@@ -80,16 +80,24 @@ func TestMergeEdgesIsOrderFree(t *testing.T) {
 func TestDiff(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 2))
 	for range 300 {
-		base, next := randomOwner(r, "a.go").Rows(), randomOwner(r, "a.go").Rows()
-		if r.IntN(10) == 0 {
-			next = nil
+		was, now := randomOwner(r, "a.go"), randomOwner(r, "a.go")
+		for i := range now.Vertices { // under the same key, but in other indexes
+			switch v := &now.Vertices[i]; r.IntN(6) {
+			case 0:
+				v.Name += "Again"
+			case 1:
+				v.Kind = Constant
+			}
 		}
-		m, ownerRows := manifestOf(t, base)
+		base, next := was.Rows(), now.Rows()
+		if r.IntN(10) == 0 {
+			now, next = nil, nil
+		}
 		state := map[string]string{}
 		for _, row := range base {
 			state[string(row.Key)] = string(row.Value)
 		}
-		for _, row := range Diff(m, ownerRows, next) {
+		for _, row := range diffOf(t, base, now) {
 			if old, ok := state[string(row.Key)]; ok && old == string(row.Value) {
 				t.Fatalf("row %x is written without need", row.Key)
 			}
@@ -106,23 +114,21 @@ func TestDiff(t *testing.T) {
 		if !reflect.DeepEqual(state, want) {
 			t.Fatalf("%d rows, want %d", len(state), len(want))
 		}
-		if same := Diff(m, ownerRows, base); len(same) != 0 {
+		if same := diffOf(t, base, was); len(same) != 0 {
 			t.Fatalf("equal facts differ in %d rows", len(same))
 		}
 	}
 }
 
-func manifestOf(t *testing.T, rows []Row) (*Manifest, []Row) {
+// diffOf is Diff from all rows of an owner.
+func diffOf(t *testing.T, base []Row, now *OwnerFacts) []Row {
 	t.Helper()
-	i := slices.IndexFunc(rows, func(r Row) bool { return r.Key[0] == RowOwner })
-	m, err := DecodeManifest(rows[i:])
+	i := slices.IndexFunc(base, func(r Row) bool { return r.Key[0] == RowOwner })
+	rows, err := Diff(base[i:], now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(m.Rows) != i {
-		t.Fatalf("the manifest lists %d rows of %d", len(m.Rows), i)
-	}
-	return m, rows[i:]
+	return rows
 }
 
 // TestParts: a large owner is cut into parts that stay small and lose nothing.
@@ -165,7 +171,9 @@ func TestParts(t *testing.T) {
 		edges[RowOut] != 6000 || edges[RowIn] != 6000 {
 		t.Errorf("parts %v, edges %v", parts, edges)
 	}
-	manifestOf(t, rows)
+	if gone := diffOf(t, rows, nil); len(gone) != len(rows) {
+		t.Errorf("the manifest lists %d rows of %d", len(gone), len(rows))
+	}
 }
 
 func TestVertexRoundTrip(t *testing.T) {
@@ -316,7 +324,7 @@ func FuzzDecoders(f *testing.F) {
 		errs = append(errs, err, DecodeOut(data, keep), DecodeOutBare(data, keep))
 		_, err = DecodeIn(data, keep)
 		errs = append(errs, err)
-		_, err = DecodeManifest([]Row{{ownerRowKey(1, 2, 0), data}})
+		_, err = Diff([]Row{{ownerRowKey(1, 2, 0), data}}, nil)
 		errs = append(errs, err)
 		_, _, err = TakeAdjacency(data)
 		errs = append(errs, err)

@@ -2,29 +2,32 @@ package graph
 
 import (
 	"bytes"
+	"maps"
 	"path"
 	"slices"
-	"sort"
 
 	"github.com/cespare/xxhash/v2"
 )
 
-// RowHash names one row that an owner wrote and a hash of its value.
-type RowHash struct {
-	Key  []byte
-	Hash uint64
+// manifest is what F rows say of an owner.
+type manifest struct {
+	owner    OwnerID
+	contents [16]byte
+	hashes   map[string]uint64    // of its rows, by key, but for the X rows of fragments
+	indexed  map[VertexID]indexed // what these follow from
 }
 
-// Manifest is what F rows say of an owner.
-type Manifest struct {
-	Owner       OwnerID
-	Home        Slot
-	Path        string
-	ContentHash [16]byte
-	Status      FileStatus
-	Lines       uint32
-	Unresolved  uint32
-	Rows        []RowHash // all rows of the owner but its F rows, sorted by key
+// indexed is what the X rows of a fragment follow from.
+type indexed struct {
+	kind       VertexKind
+	name, base string // a file has a base
+}
+
+func indexedOf(v *Vertex) indexed {
+	if v.Kind == File {
+		return indexed{v.Kind, v.Name, path.Base(v.Path)}
+	}
+	return indexed{kind: v.Kind, name: v.Name}
 }
 
 // manifestFormat is also raised when IndexValues gives others for the same vertex: X rows are not
@@ -41,7 +44,7 @@ var listed = [...]byte{RowVertex, RowDoc, RowOut, RowIn}
 //	| fmt | repo path hash16 status lines unresolved (part 0 only)      | group* |
 //	+-----+-------------------------------------------------------------+--------+
 //	group | id16 | number of N, D, O, I rows | of an N row: kind name, of a file base | hash8* |
-func (f *OwnerFacts) manifestRows(owner OwnerID, vs []*Vertex, rows []Row) []Row {
+func (f *OwnerFacts) manifestRows(owner OwnerID, vs []*Vertex, rest [len(listed)][]Row) []Row {
 	var parts []Row
 	e := into([]byte{manifestFormat})
 	e.Uint(uint64(f.Repo))
@@ -50,12 +53,6 @@ func (f *OwnerFacts) manifestRows(owner OwnerID, vs []*Vertex, rows []Row) []Row
 	e.Byte(byte(f.Status))
 	e.Uint(uint64(f.Lines))
 	e.Uint(uint64(f.Unresolved))
-	var rest [len(listed)][]Row // of each kind, sorted by vertex
-	for i, kind := range listed {
-		from := sort.Search(len(rows), func(i int) bool { return rows[i].Key[0] >= kind })
-		to := sort.Search(len(rows), func(i int) bool { return rows[i].Key[0] > kind })
-		rest[i] = rows[from:to]
-	}
 	for id := leastVertex(&rest); id != nil; id = leastVertex(&rest) {
 		var group [len(listed)][]Row
 		e.Raw(id)
@@ -68,7 +65,7 @@ func (f *OwnerFacts) manifestRows(owner OwnerID, vs []*Vertex, rows []Row) []Row
 			e.Uint(uint64(n))
 		}
 		if len(group[0]) > 0 {
-			encodeIndexed(&e, vs[0])
+			indexedOf(vs[0]).encode(&e)
 			vs = vs[1:]
 		}
 		for _, of := range group {
@@ -99,42 +96,42 @@ func leastVertex(lists *[len(listed)][]Row) (least []byte) {
 	return least
 }
 
-// encodeIndexed writes what the X rows of a fragment follow from.
-func encodeIndexed(e *encoder, v *Vertex) {
-	e.Byte(byte(v.Kind))
-	e.String(v.Name)
-	if v.Kind == File {
-		e.String(path.Base(v.Path))
+func (x indexed) encode(e *encoder) {
+	e.Byte(byte(x.kind))
+	e.String(x.name)
+	if x.kind == File {
+		e.String(x.base)
 	}
 }
 
-func decodeIndexed(d *decoder, id VertexID) *Vertex {
-	v := &Vertex{ID: id, Kind: VertexKind(d.Byte()), Name: d.String()}
-	if v.Kind == File {
-		v.Path = d.String()
+func decodeIndexed(d *decoder) indexed {
+	x := indexed{kind: VertexKind(d.Byte()), name: d.String()}
+	if x.kind == File {
+		x.base = d.String()
 	}
-	if !v.Kind.Valid() {
+	if !x.kind.Valid() {
 		d.Fail()
 	}
-	return v
+	return x
 }
 
-// DecodeManifest decodes the F rows of one owner, given in the order of their parts.
-func DecodeManifest(rows []Row) (*Manifest, error) {
-	const op, what = "graph.DecodeManifest", "owner row"
-	var m Manifest
+// decodeManifest decodes the F rows of one owner, given in the order of their parts.
+func decodeManifest(rows []Row) (m manifest, err error) {
+	const op, what = "graph.Manifest", "owner row"
+	m.hashes, m.indexed = map[string]uint64{}, map[VertexID]indexed{}
+	m.add(rows...)
 	for i, r := range rows {
 		info, err := ParseRow(r.Key)
 		if err != nil {
-			return nil, err
+			return m, err
 		}
-		if info.Kind != RowOwner || int(info.Part) != i || i > 0 && info.Owner != m.Owner {
-			return nil, Errorf(op, KindCorrupt, "owner %x: part %d is not where it belongs",
+		if info.Kind != RowOwner || int(info.Part) != i || i > 0 && info.Owner != m.owner {
+			return m, Errorf(op, KindCorrupt, "owner %x: part %d is not where it belongs",
 				uint64(info.Owner), info.Part)
 		}
 		d := from(r.Value)
 		if err := d.checkVersion(op, what, manifestFormat); err != nil {
-			return nil, err
+			return m, err
 		}
 		if i == 0 {
 			m.head(&d, info)
@@ -143,29 +140,28 @@ func DecodeManifest(rows []Row) (*Manifest, error) {
 			m.group(&d)
 		}
 		if err := d.done(op, what); err != nil {
-			return nil, err
+			return m, err
 		}
 	}
-	slices.SortFunc(m.Rows, func(a, b RowHash) int { return bytes.Compare(a.Key, b.Key) })
-	return &m, nil
+	return m, nil
 }
 
-func (m *Manifest) head(d *decoder, info RowInfo) {
-	m.Owner, m.Home = info.Owner, info.Slot
-	m.add(repoRow(RepoID(d.Uint()), m.Home, m.Owner))
-	m.Path = d.String()
-	copy(m.ContentHash[:], d.Take(uint64(len(m.ContentHash))))
-	m.Status, m.Lines, m.Unresolved = FileStatus(d.Byte()), d.Uint32(), d.Uint32()
+func (m *manifest) head(d *decoder, info RowInfo) {
+	m.owner = info.Owner
+	m.add(repoRow(RepoID(d.Uint()), info.Slot, m.owner))
+	d.Bytes() // path
+	copy(m.contents[:], d.Take(uint64(len(m.contents))))
+	_, _, _ = d.Byte(), d.Uint32(), d.Uint32() // status, lines, unresolved
 }
 
-func (m *Manifest) add(rows ...Row) {
+func (m *manifest) add(rows ...Row) {
 	for _, r := range rows {
-		m.Rows = append(m.Rows, RowHash{r.Key, xxhash.Sum64(r.Value)})
+		m.hashes[string(r.Key)] = xxhash.Sum64(r.Value)
 	}
 }
 
 // group reads the rows of one vertex.
-func (m *Manifest) group(d *decoder) {
+func (m *manifest) group(d *decoder) {
 	const hashLen = 8
 	id := d.id()
 	var counts [len(listed)]int
@@ -173,51 +169,52 @@ func (m *Manifest) group(d *decoder) {
 		counts[i] = d.Count(hashLen)
 	}
 	if counts[0] > 0 {
-		m.add(indexRows(m.Owner, decodeIndexed(d, id), nil)...)
+		m.indexed[id] = decodeIndexed(d)
 	}
 	for i, n := range counts {
-		for part := range n {
-			h := d.U64()
-			if d.Bad {
-				return
+		for part := 0; part < n && !d.Bad; part++ {
+			key := edgeRowKey(listed[i], id, m.owner, part)
+			if listed[i] == RowVertex || listed[i] == RowDoc {
+				key = key[:len(key)-partLen]
 			}
-			key := vertexRowKey(listed[i], id, m.Owner)
-			if listed[i] == RowOut || listed[i] == RowIn {
-				key = edgeRowKey(listed[i], id, m.Owner, part)
-			}
-			m.Rows = append(m.Rows, RowHash{key, h})
+			m.hashes[string(key)] = d.U64()
 		}
 	}
 }
 
-// Diff returns the rows that turn what base wrote into rows: changed or new ones with their value,
-// gone ones as tombstones. base may be nil; rows nil means that the owner is deleted. F rows are
-// compared as wholes. The result is sorted as Rows sorts.
-func Diff(base *Manifest, baseOwnerRows []Row, rows []Row) []Row {
-	if base == nil && len(baseOwnerRows) == 0 {
-		return rows
+// ContentsOf returns the hash of the contents that the first F row of an owner names.
+func ContentsOf(first Row) ([16]byte, error) {
+	m, err := decodeManifest([]Row{first})
+	return m.contents, err
+}
+
+// Diff returns the rows that turn what an owner wrote, of which base has the F rows in order, into
+// what it says now: changed and new ones in the order of Rows, then gone ones as tombstones. Nil
+// facts delete the owner. X rows, which are most, are made only of fragments that were renamed.
+func Diff(base []Row, now *OwnerFacts) (out []Row, err error) {
+	m, err := decodeManifest(base)
+	if err != nil {
+		return nil, err
 	}
-	have := map[string]uint64{}
-	if base != nil {
-		for _, r := range base.Rows {
-			have[string(r.Key)] = r.Hash
-		}
+	if now != nil {
+		out = now.rows(func(v *Vertex) bool {
+			same := m.indexed[v.ID] == indexedOf(v)
+			if same {
+				delete(m.indexed, v.ID)
+			}
+			return !same
+		})
 	}
-	for _, r := range baseOwnerRows {
-		have[string(r.Key)] = xxhash.Sum64(r.Value)
+	for id, x := range m.indexed {
+		m.add(indexRows(m.owner, &Vertex{ID: id, Kind: x.kind, Name: x.name, Path: x.base}, nil)...)
 	}
-	var out []Row
-	for _, r := range rows {
-		h, ok := have[string(r.Key)]
-		delete(have, string(r.Key))
-		if !ok || h != xxhash.Sum64(r.Value) {
-			out = append(out, r)
-		}
+	out = slices.DeleteFunc(out, func(r Row) bool {
+		hash, had := m.hashes[string(r.Key)]
+		delete(m.hashes, string(r.Key))
+		return had && hash == xxhash.Sum64(r.Value)
+	})
+	for _, key := range slices.Sorted(maps.Keys(m.hashes)) {
+		out = append(out, Row{Key: []byte(key)})
 	}
-	gone := make([]Row, 0, len(have))
-	for k := range have {
-		gone = append(gone, Row{Key: []byte(k)})
-	}
-	slices.SortFunc(gone, func(a, b Row) int { return bytes.Compare(a.Key, b.Key) })
-	return append(out, gone...)
+	return out, nil
 }

@@ -232,23 +232,3 @@ func DecodeIDs(b []byte) ([]VertexID, error) {
 	}
 	return ids, nil
 }
-
-// AppendRows appends the wire form of rows.
-func AppendRows(b []byte, rows []Row) []byte {
-	e := into(b)
-	for _, r := range rows {
-		e.Bytes(r.Key)
-		e.Bytes(r.Value)
-	}
-	return e.B
-}
-
-// DecodeRows decodes what AppendRows wrote.
-func DecodeRows(b []byte) ([]Row, error) {
-	d := from(b)
-	var rows []Row
-	for len(d.B) > 0 && !d.Bad {
-		rows = append(rows, Row{d.Bytes(), d.Bytes()})
-	}
-	return rows, d.done("graph.DecodeRows", "list of rows")
-}

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/camel"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -123,7 +123,7 @@ func (s *search) run(ctx context.Context, mode SearchMode) error {
 		{SearchPrefix, rankPrefix, graph.ScanSpec{Index: graph.IndexNameLower, Value: lower,
 			Match: graph.MatchPrefix}},
 		{SearchCamel, rankCamel, graph.ScanSpec{Index: graph.IndexCamel,
-			Value: longest(orderedParts(s.name)), Match: graph.MatchPrefix}},
+			Value: longest(camel.Words(s.name)), Match: graph.MatchPrefix}},
 		{SearchSubstring, rankSubstring, graph.ScanSpec{Index: graph.IndexNameLower, Value: lower,
 			Match: graph.MatchSubstring}},
 	}
@@ -147,13 +147,13 @@ func (s *search) run(ctx context.Context, mode SearchMode) error {
 }
 
 func (s *search) pass(ctx context.Context, spec *graph.ScanSpec, rank int) error {
-	parts := orderedParts(s.name)
+	parts := camel.Words(s.name)
 	return s.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 		for _, v := range batch {
 			if s.had[v] || s.outside(v) || !s.kinds.Allows(v.Props.Kind) {
 				continue
 			}
-			if rank == rankCamel && !camelMatch(parts, orderedParts(v.Props.Name)) {
+			if rank == rankCamel && !camelMatch(parts, camel.Words(v.Props.Name)) {
 				continue
 			}
 			s.had[v] = true
@@ -206,39 +206,6 @@ func (s *search) best() []*read.Vertex {
 		out[i] = s.found[i].Vertex
 	}
 	return out
-}
-
-// orderedParts splits a name where camel.Parts does, in the order of the name, in lower case.
-func orderedParts(name string) []string {
-	var parts []string
-	runes := []rune(name)
-	start := 0
-	for i := 0; i <= len(runes); i++ {
-		if i < len(runes) && !partEnds(runes, i) {
-			continue
-		}
-		if i > start {
-			parts = append(parts, strings.ToLower(string(runes[start:i])))
-		}
-		start = i
-		if i < len(runes) && !wordRune(runes[i]) {
-			start = i + 1
-		}
-	}
-	return parts
-}
-
-func wordRune(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
-
-// partEnds tells whether the part before runes[i] ends there.
-func partEnds(runes []rune, i int) bool {
-	if !wordRune(runes[i]) {
-		return true
-	}
-	if i == 0 || !unicode.IsUpper(runes[i]) {
-		return false
-	}
-	return !unicode.IsUpper(runes[i-1]) || i+1 < len(runes) && unicode.IsLower(runes[i+1])
 }
 
 // camelMatch tells whether every part of the query begins a part of the name, in order.

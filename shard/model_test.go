@@ -61,7 +61,7 @@ func newHistory(t testing.TB, r *rand.Rand, n int) *history {
 			case 1, 2:
 				next[p] = randomFacts(t, r, p)
 			}
-			rows = append(rows, diffRows(t, rowsOf(base[p]), rowsOf(next[p]))...)
+			rows = append(rows, diffRows(t, rowsOf(base[p]), next[p])...)
 		}
 		h.writeImport(r, id, rows)
 		commit := ts

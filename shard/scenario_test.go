@@ -159,7 +159,7 @@ func (x *transcript) write(d *datadriven.TestData, num func(string, uint64) uint
 		if d.HasArg("whole") {
 			base = nil
 		}
-		b.Rows = append(b.Rows, diffRows(x.t, base, rows)...)
+		b.Rows = append(b.Rows, diffRows(x.t, base, facts)...)
 	}
 	if d.HasArg("bad-key") {
 		b.Rows = append(b.Rows, graph.Row{Key: []byte("Mapplied"), Value: []byte("x")})
@@ -167,17 +167,14 @@ func (x *transcript) write(d *datadriven.TestData, num func(string, uint64) uint
 	return x.apply(EncodeWrite(num("evaluated", x.term), num("epoch", x.epoch), b.Encode()), num)
 }
 
-// diffRows is graph.Diff between two lists of rows of one owner.
-func diffRows(t testing.TB, base, rows []graph.Row) []graph.Row {
-	if len(base) == 0 {
-		return graph.Diff(nil, nil, rows)
-	}
+// diffRows is graph.Diff from all rows of an owner.
+func diffRows(t testing.TB, base []graph.Row, now *graph.OwnerFacts) []graph.Row {
 	f := slices.IndexFunc(base, func(r graph.Row) bool { return r.Key[0] == graph.RowOwner })
-	m, err := graph.DecodeManifest(base[f:])
+	rows, err := graph.Diff(base[max(f, 0):], now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return graph.Diff(m, base[f:], rows)
+	return rows
 }
 
 func symbolKey(name string) string {

@@ -106,7 +106,7 @@ func (r *txnRig) ingest(id, commit graph.Timestamp, old, file string) {
 		base = o.Rows()
 	}
 	b := graph.Batch{Import: id, Attempt: 1, Seq: 1, Repo: 1, Seal: true,
-		Rows: diffRows(r.t, base, rowsOf(f))}
+		Rows: diffRows(r.t, base, f)}
 	if res := r.apply(EncodeWrite(1, r.epoch, b.Encode())); res.Err != nil {
 		r.t.Fatal(res.Err)
 	}

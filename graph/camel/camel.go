@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Parts returns the words of an identifier, sorted, each once.
@@ -16,34 +17,43 @@ func Parts(name string) []string {
 // Words splits an identifier at changes of case and at separators, in lower case: "HTTPServer_v2"
 // gives "http", "server", "v2". A name of one word gives it.
 func Words(name string) []string {
-	var parts []string
-	runes := []rune(name)
-	start := 0
+	if len(name) == 0 {
+		return nil
+	}
+	words := make([]string, 0, 1+len(name)/5)
+	lower := strings.ToLower(name)
+	ascii := utf8.RuneCountInString(name) == len(name) && len(lower) == len(name)
+	start, last := 0, rune(0)
 	flush := func(end int) {
-		if end > start {
-			parts = append(parts, strings.ToLower(string(runes[start:end])))
+		switch {
+		case end <= start:
+		case ascii: // words share one copy
+			words = append(words, lower[start:end])
+		default:
+			words = append(words, strings.ToLower(name[start:end]))
 		}
 	}
-	for i, r := range runes {
+	for i := 0; i < len(name); {
+		r, size := utf8.DecodeRuneInString(name[i:])
 		switch {
 		case !unicode.IsLetter(r) && !unicode.IsDigit(r):
 			flush(i)
-			start = i + 1
-		case i > start && boundary(runes, i):
+			start = i + size
+		case i > start && begins(last, r, name[i+size:]):
 			flush(i)
 			start = i
 		}
+		i, last = i+size, r
 	}
-	flush(len(runes))
-	return parts
+	flush(len(name))
+	return words
 }
 
-func boundary(r []rune, i int) bool {
-	if !unicode.IsUpper(r[i]) {
+// begins tells whether a word begins with r, which stands between last and rest.
+func begins(last, r rune, rest string) bool {
+	if !unicode.IsUpper(r) {
 		return false
 	}
-	if !unicode.IsUpper(r[i-1]) {
-		return true
-	}
-	return i+1 < len(r) && unicode.IsLower(r[i+1])
+	next, _ := utf8.DecodeRuneInString(rest)
+	return !unicode.IsUpper(last) || unicode.IsLower(next)
 }

@@ -45,7 +45,7 @@ func Answer(ctx context.Context, r Reader, req *peerv1.ReadRequest) (
 		}
 		rows, next, err := r.Owners(ctx, graph.RepoID(w.Owners.GetRepoId()),
 			w.Owners.GetCursor(), limit)
-		return &peerv1.ReadResponse{Data: graph.AppendRows(nil, rows), Cursor: next}, err
+		return &peerv1.ReadResponse{Data: encodeRows(rows), Cursor: next}, err
 	}
 	return nil, graph.Errorf(op, graph.KindUnsupported, "unknown kind of read")
 }

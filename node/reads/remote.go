@@ -154,7 +154,7 @@ func (r *Remote) Owners(ctx context.Context, repo graph.RepoID, cursor []byte, l
 	if r.View.GetTerm() == 0 { // the first call: the leader is confirmed once for a view
 		r.View.Term = resp.GetTerm()
 	}
-	rows, err := graph.DecodeRows(resp.GetData())
+	rows, err := decodeRows(resp.GetData())
 	return rows, resp.GetCursor(), err
 }
 
