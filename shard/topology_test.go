@@ -77,7 +77,7 @@ func (x *shape) keep(at graph.Timestamp) error {
 		err = p.Scan(ctx, rows)
 	}
 	if err == nil {
-		_, err = p.Build(ctx, at, rows)
+		err = p.Build(ctx, at, rows)
 	}
 	return errorsOf(err, rows)
 }

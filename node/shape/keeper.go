@@ -2,6 +2,7 @@ package shape
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync/atomic"
@@ -47,7 +48,8 @@ type Keeper struct {
 	// What follows belongs to Run.
 	applied uint64 // by all replicas, when it looked last
 	pause   time.Time
-	wait    time.Duration // if the next build fails
+	wait    time.Duration     // if the next build fails
+	writing []*cluster.Import // were open when too much was written for a build
 }
 
 // kept is a topology with the replicas that it is of.
@@ -149,7 +151,7 @@ func (k *Keeper) step(ctx context.Context) error {
 		k.now.Store(t)
 	}
 	calm := k.calm(t)
-	if time.Now().Before(k.pause) {
+	if time.Now().Before(k.pause) || k.importing() {
 		return nil
 	}
 	missing, touched := 0, 0
@@ -168,7 +170,11 @@ func (k *Keeper) step(ctx context.Context) error {
 		return err
 	}
 	if missing > 0 && calm {
-		return k.build(ctx, t, read)
+		err := k.build(ctx, t, read)
+		if errors.Is(err, topology.ErrBudget) || errors.Is(err, topology.ErrBusy) {
+			k.giveUp(t, err)
+		}
+		return err
 	}
 	return k.refresh(ctx, t, read)
 }
@@ -201,17 +207,9 @@ func (k *Keeper) build(ctx context.Context, t *kept, read *views.Read) error {
 		}
 	}
 	for _, p := range missing {
-		fits := false
-		err := t.read(p, read, func(v *shard.View) (err error) {
-			fits, err = p.Build(ctx, read.At, v)
-			return err
-		})
+		err := t.read(p, read, func(v *shard.View) error { return p.Build(ctx, read.At, v) })
 		if err != nil {
 			return err
-		}
-		if !fits {
-			k.giveUp(t)
-			return nil
 		}
 	}
 	k.wait = anew
@@ -221,15 +219,29 @@ func (k *Keeper) build(ctx context.Context, t *kept, read *views.Read) error {
 	return nil
 }
 
-// giveUp forgets everything for a while.
-func (k *Keeper) giveUp(t *kept) {
-	k.Logger.Info("no topology: it does not fit the budget, or too much is written", "bytes",
-		t.Bytes(), "budget", k.Budget, "again_in", k.wait)
+// giveUp forgets everything, until the imports have ended that write too much, or for a while.
+func (k *Keeper) giveUp(t *kept, why error) {
 	for _, p := range t.Parts() {
 		p.Drop()
+		t.states[p.Shard()].Watch(nil)
 	}
+	k.now.Store(nil) // with the numbers of its vertices
+	if open := k.Views.State.Snapshot().Imports(); len(open) > 0 && errors.Is(why, topology.ErrBusy) {
+		k.writing = open
+		return
+	}
+	k.Logger.Info("walks read rows: no topology in memory", "why", why, "topology_size", k.Budget,
+		"again_in", k.wait)
 	k.pause = time.Now().Add(k.wait)
 	k.wait = min(2*k.wait, seldom)
+}
+
+// importing tells whether one of the imports that wrote too much is still open.
+func (k *Keeper) importing() bool {
+	return slices.ContainsFunc(k.writing, func(im *cluster.Import) bool {
+		_, open := k.Views.State.Snapshot().Import(im.ID)
+		return open
+	})
 }
 
 // read opens a view of a part's shard that sees all that the part was not told of.

@@ -17,6 +17,7 @@ import (
 type Source struct {
 	query.Source // the rows
 	keeper       *Keeper
+	kept         *kept // what open has found
 	read         *views.Read
 	open         func() *topology.View // nil where the topology does not cover the read
 	tell         func(query.ShardRead) // nil if nobody asks what is read
@@ -39,6 +40,7 @@ func (s *Source) view() *topology.View {
 	if t == nil || !s.keeper.serves(t, s.read) {
 		return nil
 	}
+	s.kept = t
 	sights := map[uint64]*sight.Sight{}
 	return t.Open(s.read.At, func(shard uint64, version graph.Timestamp) bool {
 		at := sights[shard]
@@ -155,18 +157,11 @@ func (s *Source) judge(ctx context.Context, spec *graph.ScanSpec, found [][]topo
 	if err != nil {
 		return err
 	}
-	parts := s.keeper.now.Load().shards
+	parts := s.kept.shards
 	for i := range list {
 		x := &list[i]
 		low := strings.ToLower(x.Name)
-		match := low == spec.Value
-		switch spec.Match {
-		case graph.MatchPrefix:
-			match = strings.HasPrefix(low, spec.Value)
-		case graph.MatchSubstring:
-			match = strings.Contains(low, spec.Value)
-		}
-		if !match || pointed.Has(x.Kind) || x.Kind == graph.KindNone ||
+		if !spec.Matches(low) || pointed.Has(x.Kind) || x.Kind == graph.KindNone ||
 			spec.Kinds != 0 && spec.Kinds&x.KindSet() == 0 {
 			continue
 		}

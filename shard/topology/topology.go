@@ -3,6 +3,7 @@ package topology
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
@@ -100,9 +101,6 @@ func (t *Topology) numberOf(id graph.VertexID) uint32 { return t.number(id, t.ho
 func (p *Part) Touched(version graph.Timestamp, ids []graph.VertexID) {
 	p.t.mu.Lock()
 	defer p.t.mu.Unlock()
-	if !p.told {
-		return
-	}
 	p.touch(version, ids...)
 	if p.count > worthAll+len(p.own)*blockSize/worthPart {
 		p.drop()
@@ -110,6 +108,9 @@ func (p *Part) Touched(version graph.Timestamp, ids []graph.VertexID) {
 }
 
 func (p *Part) touch(version graph.Timestamp, ids ...graph.VertexID) {
+	if !p.told {
+		return
+	}
 	if n := len(p.touched); n == 0 || p.touched[n-1].version != version {
 		p.touched = append(p.touched, touches{version: version})
 	}
@@ -172,10 +173,34 @@ func (p *Part) Begin() {
 	p.told = true
 }
 
+// Why a part is not built.
+var (
+	ErrBudget = errors.New("the graph does not fit the budget")
+	ErrBusy   = errors.New("too much is being written")
+)
+
+// mostUnseen is how many versions that a read does not see yet a scan bears.
+const mostUnseen = 1 << 18
+
+// hopeless tells why a part is not to be built, with so many bytes on top of what the topology has.
+// The topology is locked.
+func (p *Part) hopeless(more int64) error {
+	switch {
+	case !p.told || p.count > mostUnseen:
+		return ErrBusy
+	case p.t.size+p.t.numbers.bytes()+more > p.t.budget:
+		return ErrBudget
+	}
+	return nil
+}
+
 // Scan finds the vertices of the part and the versions that a read does not see yet. All parts are
 // scanned before the first one is built, so that vertices are numbered in the order of their rows.
+// It ends early with ErrBusy or ErrBudget.
 func (p *Part) Scan(ctx context.Context, rows Rows) error {
 	const batch = 1024
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	var seen []graph.VertexID
 	var later []touches
 	take := func() {
@@ -188,6 +213,9 @@ func (p *Part) Scan(ctx context.Context, rows Rows) error {
 			p.touch(l.version, l.ids...)
 		}
 		seen, later = seen[:0], later[:0]
+		if err := p.hopeless(0); err != nil {
+			stop(err)
+		}
 	}
 	err := rows.Versions(ctx, func(id graph.VertexID, version graph.Timestamp) {
 		switch sees, never := rows.Sees(version); {
@@ -201,44 +229,42 @@ func (p *Part) Scan(ctx context.Context, rows Rows) error {
 		}
 	})
 	take()
-	return err
+	return cmp.Or(context.Cause(ctx), err)
 }
 
-// Build reads the vertices of the part as of a timestamp. False without an error means that too
-// much was touched meanwhile, or that the budget does not hold it.
-func (p *Part) Build(ctx context.Context, base graph.Timestamp, rows Rows) (bool, error) {
+// Build reads the vertices of the part as of a timestamp. It ends early with ErrBusy or ErrBudget.
+func (p *Part) Build(ctx context.Context, base graph.Timestamp, rows Rows) error {
 	p.t.mu.RLock()
-	own, size := slices.Clone(p.own), p.t.size+p.t.numbers.bytes()
+	own := slices.Clone(p.own)
 	p.t.mu.RUnlock()
-	made := make(map[uint32]*block, len(own))
+	made, size := make(map[uint32]*block, len(own)), int64(0)
 	for _, n := range own {
 		ids := p.filled(n)
 		entries, err := read(ctx, rows, ids)
 		if err != nil {
-			return false, err
+			return err
 		}
 		p.t.mu.Lock()
 		x := &builder{t: p.t, b: &block{}}
 		for place := range ids {
 			x.put(uint32(place), &entries[place])
 		}
-		b := x.done(uint32(len(ids)))
-		told := p.told
+		made[n] = x.done(uint32(len(ids)))
+		size += made[n].bytes()
+		err = p.hopeless(size)
 		p.t.mu.Unlock()
-		made[n] = b
-		if size += b.bytes(); size > p.t.budget || !told {
-			p.Drop()
-			return false, nil
+		if err != nil {
+			return err
 		}
 	}
 	p.t.mu.Lock()
 	defer p.t.mu.Unlock()
 	if !p.told {
-		return false, nil
+		return ErrBusy
 	}
 	p.t.replace(own, func(n uint32) *block { return made[n] })
 	p.built, p.base = true, base
-	return true, nil
+	return nil
 }
 
 // filled returns the ids of a block that are there.
