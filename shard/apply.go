@@ -51,7 +51,6 @@ type applier struct {
 	hash    disk.Hasher
 	key     []byte
 	wrote   bool                         // rows of imports are in the batch: a look-up would miss them
-	owners  map[graph.OwnerID]struct{}   // of the write being applied
 	imports map[graph.Timestamp]struct{} // changed since the last commit
 	moved   bool                         // applied has changed
 	value   []byte                       // scratch
@@ -72,7 +71,6 @@ type counted struct {
 func newApplier(s *Shard) *applier {
 	cur := s.store.Load()
 	return &applier{s: s, st: s.st, store: cur, batch: cur.db.NewBatch(),
-		owners:  map[graph.OwnerID]struct{}{},
 		imports: map[graph.Timestamp]struct{}{}, batched: newBatched(),
 		counted: counted{slots: map[graph.Slot]struct{}{}}}
 }
@@ -189,7 +187,7 @@ func (a *applier) outcome(e *Entry, body []byte, r *Result) error {
 		}
 		return nil
 	}
-	s.decided, s.commit, s.ahead, s.owners = e.Index, commit, nil, nil
+	s.decided, s.commit, s.ahead, s.written = e.Index, commit, nil, nil
 	a.imports[id] = struct{}{}
 	a.store.outcomes.Load().Add(id, e.Index, commit)
 	return nil

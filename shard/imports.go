@@ -6,6 +6,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/shard/collect"
+	"github.com/codegraphdb/codegraph/shard/written"
 )
 
 // importState is what the shard knows of one import.
@@ -18,17 +19,7 @@ type importState struct {
 	decided uint64   // log index of the outcome; zero while unknown
 	commit  graph.Timestamp
 
-	// owners have written rows here. They are not stored: nil, after a start, means any may have.
-	owners map[graph.OwnerID]struct{}
-}
-
-// wrote tells whether the import may have written rows of an owner before.
-func (s *importState) wrote(owner graph.OwnerID) bool {
-	if s.owners == nil {
-		return true
-	}
-	_, ok := s.owners[owner]
-	return ok
+	written written.Rows // not stored
 }
 
 // maxAhead bounds how far batches may overtake each other.

@@ -103,14 +103,6 @@ func ingestSlot(key []byte) (graph.Slot, bool) {
 	return 0, false
 }
 
-// ownerIn returns the owner in a well-formed row key of the kinds that imports write.
-func ownerIn(key []byte) graph.OwnerID {
-	if kind := key[0]; kind == graph.RowOut || kind == graph.RowIn || kind == graph.RowOwner {
-		key = key[:len(key)-partLen]
-	}
-	return graph.OwnerID(bigU64(key[len(key)-ownerLen:]))
-}
-
 // rowSlot returns the slot of a well-formed row key. It is graph.ParseRow for who needs only that:
 // for what imports write it allocates nothing.
 func rowSlot(key []byte) (graph.Slot, bool) {

@@ -3,10 +3,10 @@ package shard
 import (
 	"bytes"
 	"encoding/binary"
-	"maps"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/planted"
+	"github.com/codegraphdb/codegraph/shard/written"
 )
 
 func bigU64(b []byte) uint64 { return binary.BigEndian.Uint64(b) }
@@ -29,7 +29,7 @@ func (a *applier) write(e *Entry, body []byte, r *Result) error {
 	s := a.st.imports[b.Import]
 	first := s == nil
 	if first {
-		s = &importState{next: 1, owners: map[graph.OwnerID]struct{}{}}
+		s = &importState{next: 1, written: written.Rows{}}
 	}
 	if r.Duplicate, r.Err = s.admit(b); r.Duplicate || r.Err != nil {
 		r.SealIndex = s.sealed
@@ -82,31 +82,22 @@ func (a *applier) checkRows(b *graph.Batch) error {
 	return nil
 }
 
-// rows writes the rows of a batch. What an import may have written before is looked up; that is so
-// where an owner has rows in several batches, or in those of an earlier attempt.
+// rows writes the rows of a batch. What an import may have written before is looked up, as in an
+// earlier attempt.
 func (a *applier) rows(s *importState, b *graph.Batch) error {
-	clear(a.owners)
-	again := false
-	for i := range b.Rows {
-		owner := ownerIn(b.Rows[i].Key)
-		a.owners[owner] = struct{}{}
-		again = again || s.wrote(owner)
-	}
-	if again && a.wrote { // a look-up would miss what is in the batch
+	again := s.written.Add(b.Rows)
+	if len(again) > 0 && a.wrote { // a look-up would miss what is in the batch
 		if err := a.commit(); err != nil {
 			return err
 		}
 	}
 	for i := range b.Rows {
 		row := &b.Rows[i]
-		if err := a.put(b.Import, i, row, again && s.wrote(ownerIn(row.Key))); err != nil {
+		if err := a.put(b.Import, i, row, again[written.Owner(row.Key)]); err != nil {
 			return errorf("Apply", graph.KindOther, "shard %d: %w", a.st.desc.ID, err)
 		}
 	}
 	a.wrote = true
-	if s.owners != nil {
-		maps.Copy(s.owners, a.owners)
-	}
 	return nil
 }
 

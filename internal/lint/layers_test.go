@@ -33,7 +33,8 @@ const layers = `
 1 | graph                                 < shard/fetch
 1 | graph graph/statistics                < shard/topology
 1 | graph                                 < shard/sight
-1 | graph vector shard/disk shard/collect shard/sight < shard
+1 | graph                                 < shard/written
+1 | graph vector shard/disk shard/collect shard/sight shard/written < shard
 1 |                                       < raftlog/deadline
 1 | graph                                 < raftlog/boltcheck
 1 | graph raftlog/deadline raftlog/boltcheck < raftlog
@@ -98,7 +99,7 @@ const layers = `
 3 | raftlog node/transport node/txns node/queries < node/figures
 3 | graph txn                             < node/closed
 3 | graph cluster api/... node/oracle node/closed < node/views
-3 | graph api/...                         < node/reads
+3 | graph graph/wire api/...              < node/reads
 3 | graph graph/statistics api/... cluster query shard shard/sight shard/topology node/views
     < node/shape
 3 | graph query query/parse query/temporal query/value api/... < node/wire
