@@ -215,7 +215,14 @@ func (a *analyzer) name(d *def) {
 	}
 	kind := map[space]graph.DescriptorKind{ofType: graph.TypeDesc, ofCall: graph.MethodDesc,
 		ofValue: graph.TermDesc}[d.ent.space]
-	d.sym = a.parent(d).Below(graph.Descriptor{Kind: kind, Name: d.name,
+	name := d.name
+	if d.kind == graph.TypeAlias && d.in >= 0 && d.f.defs[d.in].adds { // each impl has its Output
+		own := slices.DeleteFunc(slices.Clone(d.ent.defs), func(o *def) bool { return o.f != d.f })
+		if n := slices.Index(own, d); n > 0 {
+			name += "+" + strconv.Itoa(n)
+		}
+	}
+	d.sym = a.parent(d).Below(graph.Descriptor{Kind: kind, Name: name,
 		Disambiguator: a.overload(d)})
 	if d.ent.sym == nil {
 		d.ent.sym = d.sym

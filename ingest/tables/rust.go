@@ -49,7 +49,7 @@ var _ = add(&language{
 		"trait_item": {is: Type, kind: graph.Interface, name: "name", body: "body",
 			bases: "bounds"},
 		"impl_item": {is: Extension, of: "type", bases: "trait", edge: graph.Implements,
-			body: "body"},
+			body: "body", scan: rustImpl},
 		"type_item":               {is: Type, kind: graph.TypeAlias, name: "name", typ: "type"},
 		"associated_type":         {is: Type, kind: graph.TypeAlias, name: "name", typ: "type"},
 		"function_item":           rustFunction,
@@ -152,6 +152,16 @@ const macroBody = "<macro_rule>"
 
 func isMacro(e *entity) bool {
 	return e != nil && len(e.defs) > 0 && e.defs[0].rule.node.body == macroBody
+}
+
+// rustImpl names an implementation of a trait after its type as that is written, which may be no
+// name.
+func rustImpl(s *scanner, i, in int) bool {
+	head, _, _ := bytes.Cut(s.t.Bytes(i), []byte("{"))
+	text, _, _ := strings.Cut(lang.OneLine(head, lang.MaxSignature), " where ")
+	_, text, _ = strings.Cut(text, " for ")
+	s.below(i, s.defineAs(text, i, i, in, s.rule(s.t, i)))
+	return true
 }
 
 // rustFields defines the fields of a tuple, which have numbers for names.

@@ -226,7 +226,11 @@ func (a *analyzer) extend(d *def) {
 		}
 	}
 	of := d.rule.of.In(w.t, d.stub)
-	if d.ent = w.target(of); d.ent != nil {
+	if d.ent = w.target(of); d.ent == nil && d.name != "" { // impl I for [u8]: by its spelling
+		d.ent = w.entity(w.builtin, d.name, ofType)
+		w.f.extends = append(w.f.extends, d.ent)
+	}
+	if d.ent != nil {
 		d.ent.adds = append(d.ent.adds, d)
 		w.eachRenamed(of, d.ent, func(name []byte, k int) { // impl<T: I> Box<T>
 			if x := w.locals.Get(name); x != nil && !d.ent.bounds[k].known() {
