@@ -51,6 +51,11 @@ func Run(ctx context.Context, opts Options, trees []string) (int, error) {
 		totals[language].add(r)
 	}
 	missed := []string{}
+	for _, r := range results {
+		if r.Files == 0 { // the others' figures would pass for its own
+			missed = append(missed, r.Repository+"_not_graded")
+		}
+	}
 	var sums []*Result
 	for _, language := range languages {
 		sums = append(sums, totals[language])

@@ -14,7 +14,7 @@ func (r *resolver) call(i int) *typ {
 	fn, list := t.Child(i, lang.FFunction), t.Child(i, lang.FArguments)
 	v, at, cast := r.callee(fn)
 	if v.macro != nil {
-		r.macroCall(v.macro, at, list)
+		r.macroCall(v.macro, site{name: at, list: list})
 		return nil
 	}
 	r.parts(at)

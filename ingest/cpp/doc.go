@@ -18,6 +18,7 @@
 //	CP3  The use of a macro calls what its body calls, at the place of the use: that is what the
 //	     compiler sees. The macro itself is referred to.
 //	CP4  What has internal linkage, or is defined in several files, carries the file in its key.
-//	CP5  Which branch of an #if counts is judged for one platform; what others have is in
-//	     the graph, too.
+//	CP5  Which branch of an #if counts is judged for one platform, by the macros of the file and of
+//	     what it includes; what other platforms have is in the graph, too.
+//	CP6  A function whose head a macro writes is a function, under the name that the macro gives it.
 package cpp

@@ -170,7 +170,7 @@ func (r *resolver) name(i int) value {
 		}
 		return value{typ: l.typ, local: true, name: path}
 	}
-	if m := r.macroNamed(path); m != nil {
+	if m := r.macros.named(path, r.t.Start(i)); m != nil {
 		return value{macro: m, name: path}
 	}
 	e := r.outward(r.scope, path, anything)
@@ -229,7 +229,7 @@ func (r *resolver) valueOf(e *entity, args []*typ) value {
 func (r *resolver) use(v value, at int) {
 	switch {
 	case v.macro != nil:
-		r.expand(v.macro, at, false)
+		r.expand(v.macro, site{name: at})
 	case v.of != nil && !v.local:
 		r.refer(v.of, at)
 	}

@@ -159,14 +159,36 @@ func (r *resolver) pick(scope *entity, name string, w want) *entity {
 			n += inside // before what only other platforms have
 		}
 		switch {
-		case best == nil || n > most:
+		case best == nil || n > most,
+			n == most && best.kind == isVariable && e.kind == isFunction: // static Handler f;
 			best, most, tie = e, n, false
 		case n == most && e.many && best.many && e.kind == best.kind && e.file != best.file:
 			tie = true
 		}
 	}
-	if tie {
+	switch {
+	case tie:
 		return nil
+	case best != nil && best.kind == isFunction && best.has(isC) && !best.defined:
+		return r.linked(best)
+	}
+	return best
+}
+
+// linked returns which of several definitions a function that is announced will be linked to: the
+// one that is nearest to this file and to the announcement. Without one it stays the announcement.
+func (r *resolver) linked(announced *entity) *entity {
+	best, most := announced, 0
+	for e := r.a.names.find(announced.key()); e != nil; e = e.next {
+		if e.kind != isFunction || !e.defined || e.inside(e.scope) || e.has(isOff) {
+			continue
+		}
+		switch n := near(r.f.path, e.file.path) + near(announced.file.path, e.file.path); {
+		case n > most:
+			best, most = e, n
+		case n == most:
+			best = announced
+		}
 	}
 	return best
 }

@@ -71,6 +71,13 @@ func (s *searcher) fits(from, f *file, name string) int {
 	case "src", "lib", ".":
 		n += 2
 	}
+	n *= 2
+	for part := range strings.SplitSeq(dir, "/") {
+		switch part {
+		case "x86", "x86_64", "amd64", "linux", "posix", "unix": // the reference platform's
+			return n + 1
+		}
+	}
 	return n
 }
 
@@ -87,27 +94,55 @@ func near(a, b string) int {
 
 // visible are the files that one of them sees: itself and what it includes.
 type visible struct {
-	in    []uint32 // by place of the file: the number of the last one that saw it
-	round uint32
-	all   []*file // in the order in which they are met
+	at       []int32 // by place of the file: where it is in all, if it is there
+	all      []*file // in the order in which they are met
+	followed int     // how many of them have been looked into
+	taken    int     // how many the reference platform includes
 }
 
-// look gathers what a file sees.
+// look gathers what a file sees. One that is no header and yet included is a part of its includer.
 func (v *visible) look(f *file, files int) {
-	if len(v.in) < files {
-		v.in = make([]uint32, files)
+	v.begin(f, files)
+	v.follow(false)
+	v.taken, v.followed = len(v.all), 0
+	if !f.header {
+		v.add(f.includer)
 	}
-	v.round++
-	v.all = append(v.all[:0], f)
-	v.in[f.place] = v.round
-	for n := 0; n < len(v.all); n++ {
-		for i := range v.all[n].includes {
-			if x := v.all[n].includes[i].file; x != nil && v.in[x.place] != v.round {
-				v.in[x.place] = v.round
-				v.all = append(v.all, x)
+	v.follow(true)
+}
+
+// begin makes a file see only itself.
+func (v *visible) begin(f *file, files int) {
+	if len(v.at) < files {
+		v.at = make([]int32, files)
+	}
+	v.all, v.followed = v.all[:0], 0
+	v.add(f)
+}
+
+func (v *visible) add(f *file) {
+	if f != nil && !v.sees(f) {
+		v.at[f.place] = int32(len(v.all))
+		v.all = append(v.all, f)
+	}
+}
+
+// follow adds what the files include on the reference platform, or on any.
+func (v *visible) follow(anywhere bool) {
+	for ; v.followed < len(v.all); v.followed++ {
+		includes := v.all[v.followed].includes
+		for i := range includes {
+			if anywhere || !includes[i].Off {
+				v.add(includes[i].file)
 			}
 		}
 	}
 }
 
-func (v *visible) sees(f *file) bool { return v.in[f.place] == v.round }
+func (v *visible) sees(f *file) bool {
+	at := int(v.at[f.place])
+	return at < len(v.all) && v.all[at] == f
+}
+
+// takes tells whether a file that is seen is included on the reference platform.
+func (v *visible) takes(f *file) bool { return int(v.at[f.place]) < v.taken }

@@ -26,17 +26,14 @@ func (a *analyzer) Link(ctx context.Context) error {
 		f.place = int32(i)
 		for n := range f.includes {
 			x := &f.includes[n]
-			if x.file = a.includes.find(f, x); x.file != nil {
-				x.file.included = true
+			if x.file = a.includes.find(f, x); x.file != nil && x.file.includer == nil {
+				x.file.includer = f
 			}
 		}
 	}
 	a.languages()
-	for _, f := range a.files {
-		a.enterMacros(f)
-	}
-	for _, f := range a.files {
-		a.openMarks(f)
+	if err := a.preprocess(ctx); err != nil {
+		return err
 	}
 	for _, step := range []func(*file){a.enterScopes, a.enterScopes, a.enterAliases,
 		a.enterDefinitions, a.enterRest} {
@@ -87,51 +84,6 @@ func reach(f *file, marked []bool) {
 			if x := f.includes[i].file; x != nil && !marked[x.place] {
 				marked[x.place] = true
 				todo = append(todo, x)
-			}
-		}
-	}
-}
-
-// enterMacros makes the macros of a file known to those that include it.
-func (a *analyzer) enterMacros(f *file) {
-	if !f.header && !f.included {
-		f.macros = nil
-		return
-	}
-	for i := range f.macros {
-		m := &f.macros[i]
-		if first := a.macros.find(m.key()); first != nil {
-			m.next, first.next = first.next, m
-		} else {
-			a.macros.add(m)
-		}
-	}
-}
-
-// openMarks puts declarations into the namespaces that macros open: LIB_BEGIN_NAMESPACE.
-func (a *analyzer) openMarks(f *file) {
-	n, open := len(f.decls), int32(0)
-	for i, m := range f.marks {
-		to := n
-		if i+1 < len(f.marks) {
-			to = f.marks[i+1].before
-		}
-		x := a.macros.find(nameIn{name: m.name})
-		for x != nil && x.Off {
-			x = x.next
-		}
-		switch {
-		case x != nil && x.Ends:
-			open = 0
-		case x != nil:
-			for _, name := range x.Opens {
-				f.decls = append(f.decls, declaration{name: name, kind: isNamespace, outer: open})
-				open = int32(len(f.decls))
-			}
-		}
-		for k := m.before; k < to && open > 0; k++ {
-			if f.decls[k].outer == 0 {
-				f.decls[k].outer = open
 			}
 		}
 	}
@@ -274,7 +226,7 @@ func (d *declaration) inside(scope *entity) bool {
 
 // define enters a definition. Where several files define a name it has an entity for each.
 func (a *analyzer) define(f *file, d *declaration, scope *entity) {
-	var other *entity
+	var others []*entity
 	for e := a.names.find(nameIn{scope, d.name}); e != nil; e = e.next {
 		if e.kind.group() != d.kind.group() || !a.same(e, d) {
 			continue
@@ -287,13 +239,13 @@ func (a *analyzer) define(f *file, d *declaration, scope *entity) {
 			return
 		}
 		if !e.inside(scope) && !d.inside(scope) {
-			other = e
+			others = append(others, e)
 		}
 	}
 	e := a.enter(f, d, scope)
-	if other != nil {
-		other.many = other.has(isOff) || !e.has(isOff) // the other platforms' does not count
-		e.many = e.has(isOff) || !other.has(isOff)
+	for _, other := range others { // the other platforms' does not count
+		other.many = other.many || other.has(isOff) || !e.has(isOff)
+		e.many = e.many || e.has(isOff) || !other.has(isOff)
 	}
 }
 

@@ -19,10 +19,10 @@ type resolver struct {
 	out     *lang.Facts
 	from    lang.Scope
 	seen    *visible
-	usings  []*entity         // namespaces whose names the file sees
-	outside bool              // a file that it sees includes one that is not in the tree
-	own     map[string]*macro // what the file defines itself
-	marks   []macro           // of these, those whose vertices are to come
+	usings  []*entity // namespaces whose names the file sees
+	outside bool      // a file that it sees includes one that is not in the tree
+	macros  *expander
+	marks   []macro // those of the file whose vertices are to come
 
 	scope      *entity // where names are looked up
 	fn         *declaration
@@ -30,7 +30,6 @@ type resolver struct {
 	complexity uint32
 	types      map[*typ]*entity
 	placed     map[string]int // keys -> places in Owner.Vertices
-	expansions map[expansion][]*entity
 	symbols    map[*entity]*lang.Symbol
 	ofMacros   map[*macro]*lang.Symbol
 	depth      int // of member types that lead to each other
@@ -57,8 +56,8 @@ func (a *analyzer) Resolve(_ context.Context, _ *lang.Parser, f *lang.File, out 
 		out.Owner.Vertices[0].Lang = "cpp"
 	}
 	r := &resolver{a: a, f: x, t: parsed.Tree, out: out, from: out.FileScope(),
-		seen: views.Get().(*visible), own: map[string]*macro{}, types: map[*typ]*entity{},
-		placed: map[string]int{}, expansions: map[expansion][]*entity{},
+		seen: views.Get().(*visible), types: map[*typ]*entity{},
+		placed:  map[string]int{},
 		symbols: map[*entity]*lang.Symbol{}, ofMacros: map[*macro]*lang.Symbol{}}
 	defer views.Put(r.seen)
 	r.look()
@@ -93,10 +92,9 @@ func (r *resolver) define(macros []syntax.Macro) {
 	for i := range macros {
 		m := &r.marks[i]
 		m.Macro, m.file = macros[i], r.f
-		if r.own[m.Name] == nil || r.own[m.Name].Off {
-			r.own[m.Name] = m
-		}
+		m.Off = r.f.off.Has(m.At)
 	}
+	r.macros = newExpander(r.a, r.f, r.seen, r.marks)
 }
 
 // imports adds what the file includes.
@@ -124,6 +122,12 @@ func (r *resolver) met(outer int32, node int, doc string) {
 		r.locals = r.locals[:0]
 		if class := r.fixture(node); class != nil {
 			r.scope = class
+		}
+		name, list := macroUse(r.t, node)
+		if m := r.macros.named(r.t.Text(name), r.t.Start(name)); m != nil && list != 0 {
+			r.macroCall(m, site{name, list, node, doc})
+			r.statement(r.t.Child(node, lang.FBody))
+			return
 		}
 		for c := range r.t.Kids(node) {
 			r.statement(c)
@@ -162,10 +166,10 @@ func (r *resolver) macro(node int, doc string) {
 	}
 	from := r.vertex(d, !m.Off, r.out.Self)
 	for _, u := range m.Uses {
-		if u.Argument > 0 || !u.Call {
+		if u.Role != syntax.Calls {
 			continue
 		}
-		if e := r.outward(nil, u.Name, anything); e != nil && e.kind == isFunction {
+		if e := r.outward(nil, string(u.Name), anything); e != nil && e.kind == isFunction {
 			r.out.Edge(from, graph.CallReference, r.symbol(e), lang.BySyntax, 0)
 		}
 	}

@@ -28,7 +28,8 @@ func (a *analyzer) Scan(_ context.Context, _ *lang.Parser, f *lang.File) (lang.R
 	mode.Outline = true
 	parsed := syntax.Parse(f.Src, mode)
 	x := &file{path: f.Path, key: lang.FileKey(a.base.Repo, f.Path), cpp: parsed.Cpp,
-		header: isHeader(f.Path), includes: make([]include, len(parsed.Includes))}
+		header: isHeader(f.Path), includes: make([]include, len(parsed.Includes)),
+		conditions: parsed.Conditions, undefines: parsed.Undefines}
 	s := newScanner(parsed, x)
 	s.sharer = sharers.Get().(*sharer)
 	defer s.sharer.release()
@@ -110,11 +111,17 @@ func (s *scanner) declaration(i int) {
 	case lang.KStatementBlock:
 		s.members(i)
 	default:
-		if s.seer != nil {
-			s.seer.met(s.outer, i, s.doc)
-		} else if n := t.Child(t.ChildOf(i, lang.KVariableDeclarator), lang.FName); n != 0 {
-			s.file.marks = append(s.file.marks, mark{t.Text(n), len(s.file.decls)})
-		}
+		s.between(i)
+	}
+}
+
+// between takes note of what is no declaration.
+func (s *scanner) between(i int) {
+	if s.seer != nil {
+		s.seer.met(s.outer, i, s.doc)
+	} else if name, list := macroUse(s.t, i); name != 0 && (list == 0 || s.outer == 0) {
+		s.file.marks = append(s.file.marks, mark{s.sharer.text(s.t.Text(name)), s.t.Start(name),
+			len(s.file.decls), wordsOf(s.t, list)})
 	}
 }
 
@@ -128,9 +135,6 @@ func (s *scanner) enter(d declaration, node, part int) int32 {
 		return s.count
 	}
 	d.outer = s.outer
-	if s.parsed.Off(d.at) {
-		d.traits |= isOff
-	}
 	s.sharer.declaration(&d)
 	f.decls = append(f.decls, d)
 	return int32(len(f.decls))
@@ -241,9 +245,7 @@ func (s *scanner) usesMacro(i int, d *declaration) bool {
 		d.traits&isMember != 0 || !isMacroName(d.name) {
 		return false
 	}
-	if s.seer != nil {
-		s.seer.met(s.outer, i, s.doc)
-	}
+	s.between(i)
 	return true
 }
 

@@ -99,7 +99,7 @@ func (x *sharer) macros(f *file, defined []syntax.Macro) []macro {
 	for i, m := range defined {
 		m.Name, all = all[:len(m.Name)], all[len(m.Name):]
 		for k := range m.Uses {
-			m.Uses[k].Name = x.text(m.Uses[k].Name)
+			m.Uses[k].Name = syntax.Pattern(x.text(string(m.Uses[k].Name)))
 		}
 		out[i] = macro{Macro: m, file: f}
 	}

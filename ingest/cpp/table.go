@@ -93,10 +93,18 @@ func (e *entity) unknown() bool { return e.kind == isClass && e.at == 0 && !e.de
 
 func (e *entity) key() nameIn { return nameIn{e.scope, e.name} }
 
-// mark is a macro that stands alone between declarations: it may open a namespace.
+// mark is a macro that stands between declarations: it may open a namespace, or define functions.
 type mark struct {
 	name   string
+	at     uint32
 	before int // declarations in front of it
+	args   []syntax.Pattern
+}
+
+// made is a function that a macro defines.
+type made struct {
+	by   uint32 // where the macro is used
+	decl int32  // in file.decls
 }
 
 // include is an #include of a file.
@@ -116,8 +124,13 @@ type file struct {
 	decls    []declaration // in their order; what holds others comes before them
 	macros   []macro       // those that other files may use
 	usings   []*typ        // namespaces whose names the whole file sees
-	included bool          // by another one
-	marks    []mark
+	includer *file         // the first one that includes it
+	marks    []mark        // until they are linked
+	made     []made        // by these, in their order
+
+	conditions syntax.Conditions // until they are judged
+	off        syntax.Parts      // what the reference platform does not take
+	undefines  []syntax.Undefine
 }
 
 // macro is a #define.

@@ -251,7 +251,7 @@ func (r *resolver) typeName(i int, how graph.EdgeType) {
 	if l := r.localNamed(path); l == nil {
 		if e := r.outward(r.scope, path, types); e != nil {
 			r.out.Edge(r.from, how, r.symbol(e), lang.ByType, last)
-		} else if m := r.macroNamed(path); m != nil {
+		} else if m := r.macros.named(path, r.t.Start(i)); m != nil {
 			r.out.Edge(r.from, graph.References, r.macroSymbol(m), lang.BySyntax, last)
 		}
 	}

@@ -1,14 +1,15 @@
 package syntax
 
 import (
-	"cmp"
-	"slices"
+	"bytes"
+	"math"
+	"strings"
+	"unicode"
 )
 
 // branch is one way through an #if.
 type branch struct {
 	from, to int  // its tokens
-	place    span // of the file
 	first    bool // the reference platform takes it if it comes here
 	active   bool // and it comes here
 	dead     bool // no platform does
@@ -25,13 +26,15 @@ type group struct {
 // chooser decides what of an #if is read: all of its branches where each is a sequence of whole
 // declarations or statements, else the one that the reference platform takes.
 type chooser struct {
-	l       *lexer
-	cpp     bool
-	open    []group
-	defined map[string]int64
-	off     []span // what the reference platform does not take
-	macros  []define
-	include []Include
+	l          *lexer
+	cpp        bool
+	open       []group
+	defined    map[string]int64 // by the file, so far
+	lookUp     func(name string) (int64, bool)
+	conditions Conditions
+	undefines  []Undefine
+	macros     []define
+	include    []Include
 }
 
 func (c *chooser) active() bool {
@@ -45,39 +48,45 @@ func (c *chooser) active() bool {
 // run goes through the directives of a file.
 func (c *chooser) run() {
 	c.defined = map[string]int64{}
+	c.lookUp = func(name string) (int64, bool) {
+		v, ok := c.defined[name]
+		return v, ok
+	}
 	for _, d := range c.l.directives {
 		switch d.name {
-		case "if", "ifdef", "ifndef":
-			c.open = append(c.open, group{outer: c.active()})
-			c.begin(d)
-		case "elif", "else", "elifdef", "elifndef":
-			if len(c.open) > 0 {
-				c.end(d.token, d.span.start)
-				c.begin(d)
-			}
-		case "endif":
-			if len(c.open) > 0 {
-				c.end(d.token, d.span.start)
-				c.close()
-			}
+		case "if", "ifdef", "ifndef", "elif", "else", "elifdef", "elifndef", "endif":
+			c.conditions.add(c.l, d)
+			c.branch(d)
 		case "include", "include_next", "import":
 			if x, ok := c.l.include(d); ok {
-				x.Off = !c.active()
 				c.include = append(c.include, x)
 			}
 		case "define":
 			c.define(d)
 		case "undef":
-			if d.from < d.to && c.active() {
-				c.defined[c.l.text(c.l.lines[d.from])] = undefined
-			}
+			c.undefine(d)
 		}
 	}
 	for len(c.open) > 0 {
-		c.end(len(c.l.tokens)-1, uint32(len(c.l.src)))
+		c.end(len(c.l.tokens) - 1)
 		c.close()
 	}
-	slices.SortFunc(c.off, func(a, b span) int { return cmp.Compare(a.start, b.start) })
+}
+
+// branch takes a directive that begins or ends a branch.
+func (c *chooser) branch(d directive) {
+	switch {
+	case strings.HasPrefix(d.name, "if"):
+		c.open = append(c.open, group{outer: c.active()})
+		c.begin(d)
+	case len(c.open) == 0:
+	case d.name == "endif":
+		c.end(d.token)
+		c.close()
+	default:
+		c.end(d.token)
+		c.begin(d)
+	}
 }
 
 func (c *chooser) define(d directive) {
@@ -85,26 +94,37 @@ func (c *chooser) define(d directive) {
 	if !ok {
 		return
 	}
-	m.Off = !c.active()
+	value := int64(0)
+	if !m.Takes {
+		v := condition{l: c.l, t: c.l.lines[d.from+1 : d.to], defined: c.lookUp, cpp: c.cpp}
+		value = v.ternary()
+	}
+	m.Value = int32(min(max(value, math.MinInt32), math.MaxInt32))
 	c.macros = append(c.macros, m)
-	if m.Off {
+	if c.active() {
+		c.defined[m.Name] = value
+	}
+}
+
+func (c *chooser) undefine(d directive) {
+	if d.from == d.to {
 		return
 	}
-	c.defined[m.Name] = 0
-	if t := c.l.lines[d.from+1 : d.to]; !m.Takes && len(t) > 0 {
-		v := condition{l: c.l, t: t, defined: c.defined, cpp: c.cpp}
-		c.defined[m.Name] = v.ternary()
+	name := c.l.text(c.l.lines[d.from])
+	c.undefines = append(c.undefines, Undefine{name, d.span.start})
+	if c.active() {
+		delete(c.defined, name)
 	}
 }
 
 // begin starts a branch.
 func (c *chooser) begin(d directive) {
 	g := &c.open[len(c.open)-1]
-	b := branch{from: d.token, place: span{start: d.span.end}}
+	b := branch{from: d.token}
 	holds, always := true, true
 	t := c.l.lines[d.from:d.to]
 	if d.name != "else" {
-		v := condition{l: c.l, t: t, defined: c.defined, cpp: c.cpp}
+		v := condition{l: c.l, t: t, defined: c.lookUp, cpp: c.cpp}
 		switch d.name {
 		case "ifdef", "ifndef", "elifdef", "elifndef":
 			holds = false
@@ -124,10 +144,9 @@ func (c *chooser) begin(d directive) {
 	g.branches = append(g.branches, b)
 }
 
-func (c *chooser) end(to int, at uint32) {
+func (c *chooser) end(to int) {
 	g := &c.open[len(c.open)-1]
-	b := &g.branches[len(g.branches)-1]
-	b.to, b.place.end = to, at
+	g.branches[len(g.branches)-1].to = to
 }
 
 // close ends a group and decides what stays of it.
@@ -142,9 +161,6 @@ func (c *chooser) close() {
 	for _, b := range g.branches {
 		if b.dead || !all && !b.first {
 			c.l.leaveOut(b.from, b.to)
-		}
-		if g.outer && !b.active {
-			c.off = append(c.off, b.place)
 		}
 	}
 }
@@ -168,7 +184,8 @@ func (l *lexer) whole(b branch) bool {
 	}
 	switch l.tokens[before].op {
 	case none, ';', '{', '}', ',', ':', ')', kwElse, kwDo:
-		if l.tokens[before].form != noForm && l.tokens[before].op == none { // a name, a literal
+		if l.tokens[before].form != noForm && l.tokens[before].op == none &&
+			!l.shouts(l.tokens[before]) { // a name, a literal
 			return false
 		}
 	default:
@@ -196,5 +213,11 @@ func (l *lexer) whole(b branch) bool {
 		last = t
 	}
 	return braces == 0 && others == 0 &&
-		(last.op == ';' || last.op == '}' || last.op == ',' || last.op == ':')
+		(last.op == ';' || last.op == '}' || last.op == ',' || last.op == ':' ||
+			l.shouts(last))
+}
+
+// shouts tells whether a token is a word in capitals at the beginning of its line, like END_TEST.
+func (l *lexer) shouts(t token) bool {
+	return t.form == word && t.fresh && !bytes.ContainsFunc(l.src[t.start:t.end], unicode.IsLower)
 }

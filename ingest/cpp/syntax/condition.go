@@ -11,6 +11,9 @@ var reference = map[string]int64{"__GNUC__": 4, "__GNUC_MINOR__": 2, "__clang__"
 	"__ORDER_LITTLE_ENDIAN__": 1234, "__ORDER_BIG_ENDIAN__": 4321, "__COUNTER__": 0,
 	"__GLIBC__": 2, "__GLIBC_MINOR__": 36, "INT_MAX": 1<<31 - 1, "UINT_MAX": 1<<32 - 1,
 	"LONG_MAX": 1<<63 - 1, "SIZE_MAX": 1<<63 - 1, "UCHAR_MAX": 255, "CHAR_BIT": 8,
+	"ULONG_MAX": 1<<63 - 1, "UINTPTR_MAX": 1<<63 - 1, "LLONG_MAX": 1<<63 - 1, "USHRT_MAX": 1<<16 - 1,
+	"__LITTLE_ENDIAN__": 1, "__SIZEOF_INT__": 4, "__SIZEOF_SIZE_T__": 8, "__has_attribute": 1,
+	"__has_builtin": 1, "__has_include": 1, "__has_feature": 1,
 	"__cpp_exceptions": 199711, "__EXCEPTIONS": 1, "__cpp_rtti": 199711, "__GXX_RTTI": 1}
 
 const standard = 201703 // the value of __cplusplus
@@ -19,7 +22,7 @@ const standard = 201703 // the value of __cplusplus
 type condition struct {
 	l       *lexer
 	t       []token
-	defined map[string]int64 // by the file, so far
+	defined func(name string) (int64, bool)
 	cpp     bool
 	guess   bool // the value depends on more than literals and the language
 	depth   int
@@ -189,7 +192,7 @@ func (c *condition) name(name string) int64 {
 			depth--
 		}
 	}
-	return 0
+	return truth(name == "__has_attribute" || name == "__has_builtin")
 }
 
 func (c *condition) lookUp(name string) (int64, bool) {
@@ -200,12 +203,9 @@ func (c *condition) lookUp(name string) (int64, bool) {
 		return 1, true
 	}
 	c.guess = c.guess || name != "false"
-	if v, ok := c.defined[name]; ok {
-		return v, v != undefined
+	if v, ok := c.defined(name); ok {
+		return v, true
 	}
 	v, ok := reference[name]
 	return v, ok
 }
-
-// undefined is the value of a name after #undef.
-const undefined = -1 << 63

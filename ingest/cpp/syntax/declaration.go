@@ -59,6 +59,10 @@ func (p *parser) declaration(parent node, class string) {
 			p.i += 2 // signals:
 			return
 		}
+		if p.alone() && next.form == word && p.gap(p.i+1) {
+			p.b.Add(parent, lang.FNone, p.lone())
+			return
+		}
 		p.simple(parent, class)
 	}
 }

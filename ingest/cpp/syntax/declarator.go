@@ -127,6 +127,7 @@ func (p *parser) typeName(d *declaring) bool {
 		switch {
 		case r.n > 1 && p.t[r.end+1].op == '(' && p.attribute(r.at[r.n-1]): // T f OF((int a))
 			types = r.n - 2
+		case r.n > 1 && p.renames(r.at[r.n-1]) && p.t[r.end].start == p.t[r.end-1].end:
 		case p.wraps(r.end) && (r.n > 1 || !p.attribute(r.at[0]) || p.star(r.end+1) > 0):
 			types = r.n
 		case r.n == 1 && !d.param:
@@ -150,7 +151,8 @@ func (p *parser) typeName(d *declaring) bool {
 func (p *parser) wraps(open int) bool {
 	end := int(p.t[open].pair)
 	after := p.t[end+1].op
-	return p.star(open+1) > 0 && (after == '(' || after == '[') ||
+	return p.star(open+1) > 0 && (after == '(' || after == '[' ||
+		p.name(end+1) && p.t[end+2].op == '(' && p.t[end+3].op == '(') || // (*f) OF((int a))
 		p.name(open+1) && end == open+2 && after == '('
 }
 
@@ -179,13 +181,30 @@ func (p *parser) called(d *declaring, r *row) bool {
 		after.op == '{', after.op == ':' && p.cpp, after.op == kwQualifier && d.class != "",
 		p.oldStyle(open):
 		return false
-	case end+1 < p.stop && after.form == word && !after.fresh: // MACRO(x) int f();
+	case end+1 < p.stop && after.form == word && !after.fresh, // MACRO(x) int f();
+		!d.local && d.class == "" && p.heads(end+1): // API(int), and f(void); in the next line
 		d.typ, d.weak = p.path(r.at[0], r.end, lang.KTypeIdentifier), true
 		p.i = end + 1
 		return true
 	}
 	d.call = true
 	return false
+}
+
+// renames tells whether a macro at i stands around the name of a function: PREFIX(f)(int a).
+func (p *parser) renames(i int) bool {
+	return i+4 < p.stop && p.t[i+1].op == '(' && p.name(i+2) && p.t[i+3].op == ')' &&
+		p.t[i+4].op == '(' && p.attribute(i)
+}
+
+// heads tells whether the name and the parameters of a function stand at i, right below the line
+// before.
+func (p *parser) heads(i int) bool {
+	if i+2 >= p.stop || !p.name(i) || p.attribute(i) || p.t[i+1].op != '(' || p.gap(i) {
+		return false
+	}
+	first, second := p.t[i+2], p.t[i+3]
+	return first.form == word && (first.op != none || second.form == word || second.op == '*')
 }
 
 // declarator is a name with what belongs to its type.
@@ -201,6 +220,9 @@ func (p *parser) declarator(n node, d *declaring) declarator {
 	x := declarator{node: n}
 	p.pointers(n)
 	if p.op() == '(' && (!d.param || p.nests(p.i+1)) {
+		p.nested(&x, d)
+	} else if r := p.row(p.i); r.n > 0 && p.renames(r.at[r.n-1]) {
+		p.i = r.end
 		p.nested(&x, d)
 	} else if p.i < p.stop {
 		p.declared(&x)

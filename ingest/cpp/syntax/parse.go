@@ -1,7 +1,7 @@
 package syntax
 
 import (
-	"sort"
+	"bytes"
 	"strings"
 	"sync"
 
@@ -10,17 +10,12 @@ import (
 
 // File is a parsed file.
 type File struct {
-	Tree     *lang.Tree
-	Cpp      bool // C++, not C
-	Includes []Include
-	Macros   []Macro
-	off      []span
-}
-
-// Off tells whether the reference platform does not take what stands at a place.
-func (f *File) Off(at uint32) bool {
-	i := sort.Search(len(f.off), func(i int) bool { return f.off[i].start > at })
-	return i > 0 && at < f.off[i-1].end
+	Tree       *lang.Tree
+	Cpp        bool // C++, not C
+	Includes   []Include
+	Macros     []Macro
+	Undefines  []Undefine
+	Conditions Conditions
 }
 
 // Mode says what is read of a file.
@@ -69,7 +64,8 @@ func Parse(src []byte, m Mode) *File {
 		c = p.prepare(src, cpp)
 	}
 	p.cpp, p.outline, p.depth = cpp, m.Outline, 0
-	f := &File{Cpp: cpp, Includes: c.include, Macros: make([]Macro, len(c.macros)), off: c.off}
+	f := &File{Cpp: cpp, Includes: c.include, Macros: make([]Macro, len(c.macros)),
+		Undefines: c.undefines, Conditions: c.conditions}
 	for i := range c.macros {
 		f.Macros[i] = c.macros[i].Macro
 	}
@@ -230,4 +226,22 @@ func (p *parser) attribute(i int) bool {
 	}
 	const shortest = 1
 	return len(w) > shortest && strings.ToUpper(w) == w && strings.Trim(w, "0123456789_") != ""
+}
+
+// alone tells whether the next token looks like a macro and has its line for itself.
+func (p *parser) alone() bool {
+	return p.name(p.i) && p.t[p.i].fresh && p.t[p.i+1].fresh && p.attribute(p.i)
+}
+
+// gap tells whether an empty line stands before a token.
+func (p *parser) gap(i int) bool {
+	return bytes.Count(p.src[p.t[i-1].end:p.t[i].start], []byte("\n")) > 1
+}
+
+// lone reads a macro that stands for statements or declarations.
+func (p *parser) lone() node {
+	n := p.leaf(lang.KExpressionStatement, p.i, p.i+1)
+	p.b.Add(n, lang.FNone, p.leaf(lang.KIdentifier, p.i, p.i+1))
+	p.i++
+	return n
 }

@@ -123,6 +123,9 @@ func (p *parser) plain() node {
 		p.i += 2
 		return 0
 	}
+	if p.alone() && p.t[p.i+1].form == word {
+		return p.lone()
+	}
 	if p.declaresHere() {
 		n := p.local()
 		p.semicolon(false)

@@ -145,7 +145,10 @@ func TestConditions(t *testing.T) {
 	} {
 		src := "#define A 4\n#if " + cond + "\nint yes;\n#endif\n"
 		f := Parse([]byte(src), Mode{Cpp: true})
-		if got := !f.Off(uint32(strings.Index(src, "int yes"))); got != want {
+		off := f.Conditions.Judge(true, func(uint32, bool) {}, func(name string) (int64, bool) {
+			return int64(f.Macros[0].Value), name == f.Macros[0].Name
+		})
+		if got := !off.Has(uint32(strings.Index(src, "int yes"))); got != want {
 			t.Errorf("%s is %v", cond, got)
 		}
 	}

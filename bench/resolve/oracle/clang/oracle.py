@@ -4,7 +4,7 @@ usage: oracle.py c|cpp HEADERS DIR OUT.jsonl   (HEADERS: those of the compiler i
 
 Each source file is compiled on its own, with every directory that holds headers searched for them,
 or with the flags of compile_commands.json. What does not compile is not graded; a header is if some
-file that compiles includes it, but for the parts that no such file compiles.
+file that compiles includes it, but for the parts that no such file compiles. CPPFLAGS go to all.
 """
 
 import json
@@ -54,6 +54,7 @@ def main():
             sources.append(path)
         if end in HEADERS and os.path.dirname(path) not in dirs:
             dirs.append(os.path.dirname(path))
+    dirs += {d.rsplit("/include/", 1)[0] + "/include" for d in dirs if "/include/" in d[len(root):]}
     dirs.sort(key=lambda d: (d.count("/"), d))
     # behind the system's, for trees carry replacements of those for other platforms
     search = ["-idirafter" + d for d in [root] + dirs]
@@ -61,6 +62,7 @@ def main():
     index, facts, failed = Index.create(), tree.Facts(root), []
     for path in sources:
         args = STANDARD[language] + ["-isystem", headers, "-w", "-ferror-limit=1"]
+        args += os.environ.get("CPPFLAGS", "").split()
         near = ["-I" + os.path.dirname(path)]
         unit = index.parse(path, args=args + flags.get(path, near + search),
                            options=TranslationUnit.PARSE_DETAILED_PROCESSING_RECORD)

@@ -13,7 +13,7 @@ case ${SET:-}/$language in
 /c) sources=(zlib lua5.4 lz4) ;;
 /cpp) sources=(tinyxml2 leveldb re2) ;;
 other/c) sources=(libzstd cjson expat) ;;
-other/cpp) sources=(pugixml libjsoncpp fmtlib) ;;
+other/cpp) sources=(yaml-cpp libjsoncpp double-conversion) ;;
 *) read -ra sources <<<"$SET" ;;
 esac
 
@@ -30,7 +30,7 @@ if [[ ! -d $tools/headers ]]; then # the compiler's own: stddef.h and the like
 	rm -rf "$tools/deb"
 fi
 
-export PYTHONPATH=$tools
+export PYTHONPATH=$tools CPPFLAGS="${CPPFLAGS:-} -DLEVELDB_PLATFORM_POSIX" # as its build says
 judge() { ask "$1" python3 "$here/oracle.py" "$language" "$tools/headers"; }
 
 if [[ -n ${2:-} ]]; then

@@ -99,7 +99,7 @@ class Facts:
             elif c.kind == K.INCLUSION_DIRECTIVE:
                 self.include(c, place[0])
             else:
-                whole = (place, c.extent.end.offset, c.kind.value)
+                whole = (place, c.extent.end.offset, c.kind.value, c.spelling)
                 if whole not in self.seen:
                     self.seen.add(whole)
                     self.visit(c, None)
@@ -184,8 +184,9 @@ class Facts:
             list_, n = ctypes.POINTER(Cursor)(), ctypes.c_uint()
             OVERRIDDEN(c, ctypes.byref(list_), ctypes.byref(n))
             for i in range(n.value):
-                list_[i]._tu = c._tu
-                self.impls.add((c.get_usr(), kinds.pattern(list_[i]).get_usr()))
+                base = list_[i]  # each index makes a new object
+                base._tu = c._tu
+                self.impls.add((c.get_usr(), kinds.pattern(base).get_usr()))
 
     # Uses
 
