@@ -29,7 +29,8 @@ type Client struct {
 	creds  credentials.TransportCredentials
 	nodes  []*endpoint // of Options.Addresses: the gateways
 	routes *router
-	next   atomic.Uint32
+	next   atomic.Uint32 // whose turn it is
+	turned atomic.Int64  // when it began, like endpoint.shun
 	token  atomic.Uint64
 	hedges hedges
 }
@@ -41,6 +42,9 @@ type endpoint struct {
 	shun atomic.Int64 // monotonic nanoseconds since start until which other nodes come first
 	late atomic.Int32 // reads in a row that another node answered sooner
 	away avoidance    // from being asked as a leader
+
+	talks conversations
+	busy  atomic.Int32 // requests under way
 
 	mutations gatherer[*writev1.MutateRequest, *writev1.MutateOutcome]
 	strong    gatherer[*queryv1.GetVerticesRequest, *queryv1.VertexAnswer]
@@ -105,6 +109,9 @@ func (c *Client) connect(addr string) (*endpoint, error) {
 		grpc.WithStaticConnWindowSize(connWindow),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage)))...)
 	e := &endpoint{addr: addr, conn: conn}
+	if !c.opts.NoConversations {
+		e.talks.conn = conn
+	}
 	e.mutations.call, e.strong.call, e.snapshot.call = e.mutateMany, e.vertices, e.vertices
 	return e, err
 }
@@ -113,6 +120,7 @@ func (c *Client) connect(addr string) (*endpoint, error) {
 func (c *Client) Close() error {
 	first := c.routes.close()
 	for _, n := range c.nodes {
+		n.talks.end()
 		if err := n.conn.Close(); err != nil && first == nil {
 			first = err
 		}
@@ -133,12 +141,29 @@ func (c *Client) observe(token uint64) {
 	}
 }
 
-// order returns the nodes in the order in which to try them: round robin, those that failed a
-// moment ago last.
+// A node's turn lasts so long, or until it has so many requests. Short ones in a row thus find it
+// awake and share packets, while long ones and crowds are spread.
+const (
+	turnFor   = 20 * time.Millisecond
+	turnCrowd = 16
+)
+
+// turn returns which node is asked first.
+func (c *Client) turn(now int64) int {
+	n := uint32(len(c.nodes))
+	at := c.next.Load() % n
+	if time.Duration(now-c.turned.Load()).Abs() > turnFor || c.nodes[at].busy.Load() >= turnCrowd {
+		c.turned.Store(now)
+		at = c.next.Add(1) % n
+	}
+	return int(at)
+}
+
+// order returns the nodes in the order in which to try them: in turns, those that failed a moment
+// ago last.
 func (c *Client) order() []*endpoint {
-	n := len(c.nodes)
-	first := int(c.next.Add(1)) % n
-	now := int64(time.Since(start))
+	n, now := len(c.nodes), int64(time.Since(start))
+	first := c.turn(now)
 	good := make([]*endpoint, 0, n)
 	var bad []*endpoint
 	for i := range n {
@@ -150,6 +175,11 @@ func (c *Client) order() []*endpoint {
 		}
 	}
 	return append(good, bad...)
+}
+
+// gateway returns the node that do has passed the connection of.
+func (c *Client) gateway(conn grpc.ClientConnInterface) *endpoint {
+	return c.nodes[slices.IndexFunc(c.nodes, func(e *endpoint) bool { return e.conn == conn })]
 }
 
 // shunned tells whether an endpoint failed a moment ago. Virtual time may begin before start.
@@ -230,6 +260,8 @@ func (e *endpoint) call(ctx context.Context, p policy,
 		ctx, cancel = context.WithTimeout(ctx, p.callFor)
 		defer cancel()
 	}
+	e.busy.Add(1)
+	defer e.busy.Add(-1)
 	if err := call(ctx, e.conn); err != nil {
 		return wrap(p.op, e.addr, err)
 	}

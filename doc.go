@@ -22,4 +22,7 @@
 //	    are no more such connections than nodes in the map.
 //	C9  A read that takes longer than most of its kind is also sent to a second node, and the first
 //	    answer counts. That adds at most one request to twenty.
+//	C10 Queries that follow each other closely reuse streams, conversations. One has a single request
+//	    at a time and is used again only after the last message of its answer; a request that fails
+//	    or is given up ends it, and the node ends the query.
 package codegraph

@@ -39,6 +39,9 @@ type Options struct {
 	ConnectFor time.Duration
 	// NoHedging never sends a read to a second node because the first is slow.
 	NoHedging bool
+	// NoConversations makes a gRPC call of every request, for interceptors and proxies that must see
+	// each of them. Short queries take about twice as long then (C10).
+	NoConversations bool
 	// InFlight bounds the bytes of an import that are not acknowledged; default 24 MiB.
 	InFlight int64
 	// DialOptions are further ones of gRPC for each connection: interceptors, a dialer.

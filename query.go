@@ -127,12 +127,16 @@ func withSession[Req proto.Message](c *Client, req Req) Req {
 		out, _ = m.Interface().(Req)
 	}
 	if opts := options(m); opts != nil {
-		opts.Token = max(opts.Token, c.token.Load())
-		if at := &c.opts.AsOf; opts.AsOf == 0 && opts.AsOfCommit == "" {
-			opts.AsOf, opts.AsOfCommit, opts.AsOfRepo = uint64(at.Timestamp), at.Commit, at.Repo
-		}
+		c.session(opts)
 	}
 	return out
+}
+
+func (c *Client) session(opts *queryv1.ReadOptions) {
+	opts.Token = max(opts.Token, c.token.Load())
+	if at := &c.opts.AsOf; opts.AsOf == 0 && opts.AsOfCommit == "" {
+		opts.AsOf, opts.AsOfCommit, opts.AsOfRepo = uint64(at.Timestamp), at.Commit, at.Repo
+	}
 }
 
 // options returns the read options of a request, to be changed; nil if it has none.

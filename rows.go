@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"slices"
+	"sync/atomic"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
@@ -21,8 +23,8 @@ type Rows struct {
 	token   []byte // to go on behind the last rows
 	id      string
 	columns []string
-	stream  grpc.ServerStreamingClient[queryv1.ExecuteResponse]
-	cancel  context.CancelFunc
+	answer  answer[queryv1.ExecuteResponse]
+	closed  atomic.Bool // the answer
 	batch   []*queryv1.ListValue
 	trailer *queryv1.Trailer
 }
@@ -31,7 +33,7 @@ type Rows struct {
 // the answer goes on through another one, behind the last rows and in the same snapshot (C3). What
 // a query changes is changed once all the same.
 func (c *Client) Query(ctx context.Context, req *queryv1.ExecuteRequest) (*Rows, error) {
-	req = c.execution(req)
+	req = c.execution(proto.CloneOf(req)) // it is sent again after Query has returned
 	r := &Rows{client: c, ctx: ctx, request: req}
 	if err := r.open(req); err != nil {
 		return nil, err
@@ -39,14 +41,20 @@ func (c *Client) Query(ctx context.Context, req *queryv1.ExecuteRequest) (*Rows,
 	return r, nil
 }
 
-// execution returns a copy of req for this session, with an id: so a query that writes may be sent
-// again.
+// execution returns req for this session, with an id: so a query that writes may be sent again. The
+// two share their parameters.
 func (c *Client) execution(req *queryv1.ExecuteRequest) *queryv1.ExecuteRequest {
-	req = withSession(c, req)
-	if len(req.RequestId) == 0 {
-		req.RequestId = NewTransactionID()
+	out := &queryv1.ExecuteRequest{Query: req.GetQuery(), Parameters: req.GetParameters(),
+		Options: &queryv1.ReadOptions{}, RequestId: req.GetRequestId(),
+		ResumeToken: req.GetResumeToken()}
+	if o := req.GetOptions(); o != nil {
+		proto.Merge(out.Options, o)
 	}
-	return req
+	c.session(out.Options)
+	if len(out.RequestId) == 0 {
+		out.RequestId = NewTransactionID()
+	}
+	return out
 }
 
 // open sends the request to one node after the other until the first rows are there.
@@ -66,7 +74,7 @@ func (r *Rows) resume(err error) error {
 	if r.token == nil || r.ctx.Err() != nil || !passing(failed) {
 		return failed
 	}
-	r.cancel()
+	r.Close()
 	req, ok := proto.Clone(r.request).(*queryv1.ExecuteRequest)
 	if !ok {
 		return failed
@@ -78,18 +86,23 @@ func (r *Rows) resume(err error) error {
 // begin opens the stream and reads up to the first rows or the trailer (C3).
 func (r *Rows) begin(ctx context.Context, conn grpc.ClientConnInterface,
 	req *queryv1.ExecuteRequest) error {
-	ctx, r.cancel = context.WithCancel(ctx)
-	r.columns, r.batch, r.trailer = nil, nil, nil
-	var err error
-	r.stream, err = queryv1.NewQueryServiceClient(conn).Execute(ctx, req)
-	for err == nil && r.batch == nil && r.trailer == nil {
+	q := question[queryv1.ExecuteResponse]{
+		request: &queryv1.ConverseRequest{Request: &queryv1.ConverseRequest_Execute{Execute: req}},
+		unwrap:  (*queryv1.ConverseResponse).GetExecute,
+		call: func(ctx context.Context) (queryv1.QueryService_ExecuteClient, error) {
+			return queryv1.NewQueryServiceClient(conn).Execute(ctx, req)
+		}}
+	a, m, err := q.ask(ctx, &r.client.gateway(conn).talks)
+	r.answer, r.columns = a, nil
+	r.closed.Store(err != nil)
+	for r.take(m); err == nil && r.batch == nil && r.trailer == nil; {
 		err = r.receive()
 	}
 	if err != nil {
-		r.cancel()
-		if errors.Is(err, io.EOF) {
-			err = cutOff()
-		}
+		r.Close()
+	}
+	if errors.Is(err, io.EOF) {
+		return cutOff()
 	}
 	return err
 }
@@ -99,10 +112,15 @@ func cutOff() error {
 }
 
 func (r *Rows) receive() error {
-	m, err := r.stream.Recv()
-	if err != nil {
-		return err
+	m, err := r.answer.receive()
+	if err == nil {
+		r.take(m)
 	}
+	return err
+}
+
+// take takes in a message of the answer.
+func (r *Rows) take(m *queryv1.ExecuteResponse) {
 	if h := m.GetHeader(); h != nil {
 		r.columns, r.id = h.GetColumns(), h.GetQueryId()
 	}
@@ -112,8 +130,8 @@ func (r *Rows) receive() error {
 	}
 	if r.trailer = m.GetTrailer(); r.trailer != nil {
 		r.client.observe(r.trailer.GetToken())
+		r.close(true)
 	}
-	return nil
 }
 
 // Columns names the columns.
@@ -126,12 +144,18 @@ func (r *Rows) ID() string { return r.id }
 func (r *Rows) Trailer() *queryv1.Trailer { return r.trailer }
 
 // Close gives up the rest of the rows.
-func (r *Rows) Close() { r.cancel() }
+func (r *Rows) Close() { r.close(false) }
+
+func (r *Rows) close(whole bool) {
+	if !r.closed.Swap(true) {
+		r.answer.close(whole)
+	}
+}
 
 // All yields each row with nil, or one error as the last pair.
 func (r *Rows) All() iter.Seq2[[]*queryv1.Value, error] {
 	return func(yield func([]*queryv1.Value, error) bool) {
-		defer func() { r.cancel() }() // that of the last stream
+		defer r.Close()
 		for {
 			for _, row := range r.batch {
 				if !yield(row.GetValues(), nil) {
@@ -173,6 +197,7 @@ func (c *Client) QueryAll(ctx context.Context, req *queryv1.ExecuteRequest) (*Re
 				return err
 			}
 			out = &Result{Columns: r.columns}
+			out.Rows = slices.Grow(out.Rows, len(r.batch))
 			for row, err := range r.All() {
 				if err != nil {
 					return err

@@ -3,7 +3,6 @@ package codegraph
 import (
 	"context"
 	"errors"
-	"io"
 
 	"google.golang.org/grpc"
 
@@ -23,9 +22,8 @@ func (c *Client) Vertex(ctx context.Context, key string, o *queryv1.ReadOptions)
 	if a == nil && err == nil {
 		err = c.do(ctx, c.reading(op),
 			func(ctx context.Context, conn grpc.ClientConnInterface) error {
-				err := getVertices(ctx, conn, req, func(_ uint32, got *queryv1.VertexAnswer, _ error) {
-					a = got
-				})
+				err := c.gateway(conn).getVertices(ctx, req,
+					func(_ uint32, got *queryv1.VertexAnswer, _ error) { a = got })
 				return errors.Join(err, statusError(a.GetStatus()))
 			})
 	}
@@ -80,26 +78,31 @@ func (e *endpoint) vertices(ctx context.Context, all []*queryv1.GetVerticesReque
 		req.Keys[i] = r.GetKeys()[0]
 		req.Options.Token = max(req.Options.Token, r.GetOptions().GetToken())
 	}
-	return getVertices(ctx, e.conn, req, answer)
+	return e.getVertices(ctx, req, answer)
 }
 
-// getVertices asks one node.
-func getVertices(ctx context.Context, conn grpc.ClientConnInterface,
-	req *queryv1.GetVerticesRequest, answer func(uint32, *queryv1.VertexAnswer, error)) error {
-	stream, err := queryv1.NewVertexServiceClient(conn).GetVertices(ctx, req)
-	left := len(req.GetKeys())
-	for err == nil {
-		var resp *queryv1.GetVerticesResponse
-		if resp, err = stream.Recv(); err != nil {
+// getVertices asks the node.
+func (e *endpoint) getVertices(ctx context.Context, req *queryv1.GetVerticesRequest,
+	pass func(uint32, *queryv1.VertexAnswer, error)) error {
+	q := question[queryv1.GetVerticesResponse]{
+		request: &queryv1.ConverseRequest{
+			Request: &queryv1.ConverseRequest_GetVertices{GetVertices: req}},
+		unwrap: (*queryv1.ConverseResponse).GetGetVertices,
+		call: func(ctx context.Context) (queryv1.VertexService_GetVerticesClient, error) {
+			return queryv1.NewVertexServiceClient(e.conn).GetVertices(ctx, req)
+		}}
+	a, m, err := q.ask(ctx, &e.talks)
+	if err != nil {
+		return err
+	}
+	for left := len(req.GetKeys()); err == nil; m, err = a.receive() {
+		for _, v := range m.GetAnswers() {
+			pass(v.GetRequest(), v, nil)
+		}
+		if left -= len(m.GetAnswers()); left <= 0 {
 			break
 		}
-		left -= len(resp.GetAnswers())
-		for _, a := range resp.GetAnswers() {
-			answer(a.GetRequest(), a, nil)
-		}
 	}
-	if errors.Is(err, io.EOF) && left <= 0 {
-		return nil
-	}
+	a.close(err == nil)
 	return err
 }

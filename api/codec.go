@@ -28,6 +28,12 @@ func hot(m any) generated {
 		return m
 	case *queryv1.ExecuteResponse:
 		return m
+	case *queryv1.ExportResponse:
+		return m
+	case *queryv1.ConverseResponse:
+		return m
+	case *queryv1.SearchSymbolsResponse:
+		return m
 	case *peerv1.LaneRequest:
 		return m
 	case *peerv1.LaneResponse:
@@ -45,6 +51,9 @@ type codec struct {
 // Marshal implements encoding.CodecV2.
 func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	m := hot(v)
+	if r, ok := v.(*queryv1.ConverseRequest); ok { // read by reflection, which bounds its nesting
+		m = r
+	}
 	if m == nil {
 		return c.CodecV2.Marshal(v)
 	}
@@ -56,11 +65,18 @@ func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{mem.NewBuffer(b, c.pool)}, nil
 }
 
+// sharedAnswer is the size up to which the texts of an answer are parts of one piece of memory.
+const sharedAnswer = 64 << 10
+
 // Unmarshal implements encoding.CodecV2.
 func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
 	switch v.(type) {
-	case *writev1.MutateManyResponse, *queryv1.ExecuteResponse: // who keeps a key would keep it all
+	case *writev1.MutateManyResponse: // who keeps a key would keep it all
 		return c.CodecV2.Unmarshal(data, v)
+	case *queryv1.ExecuteResponse, *queryv1.ConverseResponse, *queryv1.SearchSymbolsResponse:
+		if data.Len() > sharedAnswer {
+			return c.CodecV2.Unmarshal(data, v)
+		}
 	}
 	if m := hot(v); m != nil {
 		return m.UnmarshalVTUnsafe(data.Materialize())

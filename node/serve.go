@@ -46,6 +46,8 @@ func (n *Node) serve() {
 		client...)
 	queryv1.RegisterQueryServiceServer(n.servers.client, n.servers.queries)
 	queryv1.RegisterVertexServiceServer(n.servers.client, &vertexServer{node: n})
+	queryv1.RegisterConversationServiceServer(n.servers.client, &queries.Conversations{
+		Queries: n.servers.queries, Vertices: &vertexServer{node: n}, Around: n.around})
 	ingestv1.RegisterIngestServiceServer(n.servers.client, newIngestServer(n))
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
@@ -99,25 +101,32 @@ func isHealth(method string) bool {
 // unary wraps every unary call of the client port: admission, deadline, errors, metrics.
 func (n *Node) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 	handler grpc.UnaryHandler) (resp any, err error) {
-	began := time.Now()
-	defer func() { err = n.finish(info.FullMethod, began, recover(), err) }()
-	if err := n.refuse(info.FullMethod); err != nil && !isHealth(info.FullMethod) {
-		return nil, err
-	}
 	ctx, cancel := queries.WithDeadline(ctx)
 	defer cancel()
-	return handler(ctx, req)
+	err = n.around(info.FullMethod, func() (err error) {
+		resp, err = handler(ctx, req)
+		return err
+	})
+	return resp, err
 }
 
-// stream wraps every streaming call of the client port.
+// stream wraps every streaming call of the client port; a conversation does so with each request.
 func (n *Node) stream(srv any, ss grpc.ServerStream, info *grpc.StreamServerInfo,
-	handler grpc.StreamHandler) (err error) {
+	handler grpc.StreamHandler) error {
+	if info.FullMethod == queryv1.ConversationService_Converse_FullMethodName {
+		return handler(srv, ss)
+	}
+	return n.around(info.FullMethod, func() error { return handler(srv, ss) })
+}
+
+// around serves a request unless it is refused, and counts it.
+func (n *Node) around(method string, serve func() error) (err error) {
 	began := time.Now()
-	defer func() { err = n.finish(info.FullMethod, began, recover(), err) }()
-	if err := n.refuse(info.FullMethod); err != nil && !isHealth(info.FullMethod) {
+	defer func() { err = n.finish(method, began, recover(), err) }()
+	if err := n.refuse(method); err != nil && !isHealth(method) {
 		return err
 	}
-	return handler(srv, ss)
+	return serve()
 }
 
 // finish turns what a call ended with into a status and counts it. A panic of one request is a

@@ -10,7 +10,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/queries"
-	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/node/wire"
@@ -68,7 +67,11 @@ func (s *vertexServer) GetVertices(req *queryv1.GetVerticesRequest,
 	for shard, part := range led {
 		s.node.tasks.Go(func() { r.latest(ctx, shard, part, req.GetOptions()) })
 	}
-	if len(rest) > 0 {
+	switch {
+	case len(rest) == 0:
+	case len(led) == 0: // there is nothing to send meanwhile
+		r.atView(ctx, rest, req.GetOptions())
+	default:
 		s.node.tasks.Go(func() { r.atView(ctx, rest, req.GetOptions()) })
 	}
 	return r.send(stream)
@@ -118,7 +121,12 @@ func (r *vertexRead) atView(ctx context.Context, part []int, o *queryv1.ReadOpti
 	}
 	m := r.node.meta.state.Snapshot().Map()
 	shards := map[uint64][]int{}
-	for _, i := range part {
+	for n, known := range r.node.servers.shape.Remembered(view, pick(r.ids, part)) {
+		i := part[n]
+		if known != nil {
+			r.answers <- r.answer(i, known, view.At, view.ViewInfo)
+			continue
+		}
 		d := m.ShardOf(r.ids[i].Slot())
 		if d == nil {
 			r.fail([]int{i}, graph.Errorf("node.GetVertices", graph.KindUnavailable,
@@ -127,16 +135,15 @@ func (r *vertexRead) atView(ctx context.Context, part []int, o *queryv1.ReadOpti
 		}
 		shards[d.ID] = append(shards[d.ID], i)
 	}
-	for shard, part := range shards {
-		r.node.tasks.Go(func() { r.shard(ctx, view, m.Shard(shard), part) })
+	for _, part := range shards {
+		r.node.tasks.Go(func() { r.shard(ctx, view, part) })
 	}
 }
 
 // shard reads vertices of one shard together or, if that takes long, each for itself.
-func (r *vertexRead) shard(ctx context.Context, view *views.Read, d *cluster.Descriptor,
-	part []int) {
+func (r *vertexRead) shard(ctx context.Context, view *views.Read, part []int) {
 	soon, cancel := context.WithTimeout(ctx, vertexGrace)
-	err := r.read(soon, view, d, part)
+	err := r.read(soon, view, part)
 	late := cutShort(err, soon, ctx)
 	cancel()
 	if !late {
@@ -144,25 +151,22 @@ func (r *vertexRead) shard(ctx context.Context, view *views.Read, d *cluster.Des
 		return
 	}
 	for _, i := range part {
-		r.node.tasks.Go(func() { r.fail([]int{i}, r.read(ctx, view, d, []int{i})) })
+		r.node.tasks.Go(func() { r.fail([]int{i}, r.read(ctx, view, []int{i})) })
 	}
 }
 
 // read reads vertices of a shard and answers for all of them, or for none and returns why.
-func (r *vertexRead) read(ctx context.Context, view *views.Read, d *cluster.Descriptor,
-	part []int) error {
+func (r *vertexRead) read(ctx context.Context, view *views.Read, part []int) error {
 	src := r.node.newSource(view, false)
 	defer src.close()
-	return src.on(ctx, d, func(from reads.Reader) error {
-		vs, err := from.Lookup(ctx, pick(r.ids, part), true)
-		if err != nil {
-			return err
-		}
-		for n, i := range part {
-			r.answers <- r.answer(i, &vs[n], view.At, view.ViewInfo)
-		}
-		return nil
-	})
+	vs, err := r.node.servers.shape.Over(src, view).Lookup(ctx, pick(r.ids, part), true)
+	if err != nil {
+		return err
+	}
+	for n, i := range part {
+		r.answers <- r.answer(i, &vs[n], view.At, view.ViewInfo)
+	}
+	return nil
 }
 
 func (r *vertexRead) answer(i int, v *graph.Vertex, at graph.Timestamp,

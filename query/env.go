@@ -21,6 +21,8 @@ type (
 	Source = read.Source
 	// Walker is what a Source may be, too.
 	Walker = read.Walker
+	// Sharer is what a Source may be, too.
+	Sharer = read.Sharer
 	// Snapshot says what a Source shows.
 	Snapshot = read.Snapshot
 	// Revision is the ingested state of one repository.

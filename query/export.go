@@ -11,6 +11,7 @@ import (
 type ExportSink struct {
 	Symbols func([]*Symbol) error
 	Edges   func([]*Edge) error
+	Types   graph.EdgeSet // of the edges that it wants; zero means any
 }
 
 const exportBatch = 1024
@@ -67,7 +68,7 @@ func (x *exporter) vertices(vs []graph.Vertex) error {
 }
 
 func (x *exporter) edges(ctx context.Context, vs []graph.Vertex) error {
-	spec := &graph.ExpandSpec{Out: true, Sites: true}
+	spec := &graph.ExpandSpec{Out: true, Sites: true, Types: x.sink.Types}
 	for len(vs) > 0 {
 		part := vs[:min(len(vs), exportBatch)]
 		vs = vs[len(part):]

@@ -191,16 +191,19 @@ func (s *search) order(v *read.Vertex, rank int) int {
 
 // best sorts what was found and cuts it at the limit.
 func (s *search) best() []*read.Vertex {
+	if cut := len(s.found) - s.limit; cut > 0 {
+		s.gap(GapLimit, uint64(cut), false, "only the best %d matches are listed", s.limit)
+		slices.SortFunc(s.found, func(a, b match) int { return cmp.Compare(a.order, b.order) })
+		last := s.found[s.limit-1].order // places are compared only of those that may be listed
+		s.found = slices.DeleteFunc(s.found, func(m match) bool { return m.order > last })
+	}
 	slices.SortFunc(s.found, func(a, b match) int {
 		if a.order != b.order {
 			return cmp.Compare(a.order, b.order)
 		}
 		return byPlace(a.Vertex, b.Vertex)
 	})
-	if cut := len(s.found) - s.limit; cut > 0 {
-		s.gap(GapLimit, uint64(cut), false, "only the best %d matches are listed", s.limit)
-		s.found = s.found[:s.limit]
-	}
+	s.found = s.found[:min(len(s.found), s.limit)]
 	out := make([]*read.Vertex, len(s.found))
 	for i := range out {
 		out[i] = s.found[i].Vertex

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -39,6 +40,9 @@ func randomFacts(t testing.TB, r *rand.Rand, path string) *graph.OwnerFacts {
 		line += fmt.Sprintf(" %s>%s", modelNames[r.IntN(5)], modelNames[r.IntN(6)])
 	}
 	_, f := parseFile(t, 1, line)
+	for i := range f.Vertices { // sometimes nothing else changes
+		f.Vertices[i].Doc += strings.Repeat("!", len(line)%2)
+	}
 	return f
 }
 

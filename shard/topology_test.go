@@ -155,17 +155,18 @@ func (x *shape) compare(at graph.Timestamp, ids []graph.VertexID) error {
 // looked compares vertices with what is remembered of them.
 func (x *shape) looked(v *topology.View, ids []graph.VertexID,
 	home func(graph.VertexID) *View) error {
-	got, rest := v.Lookup(ids)
+	doc := x.r.IntN(2) == 0
+	got, rest := v.Lookup(ids, doc)
 	for i, id := range ids {
-		want, err := home(id).Lookup(context.Background(), []graph.VertexID{id}, false)
+		want, err := home(id).Lookup(context.Background(), []graph.VertexID{id}, doc)
 		if err != nil {
 			return err
 		}
-		if !slices.Contains(rest, i) && !reflect.DeepEqual(got[i], want[0]) {
+		if !slices.Contains(rest, i) && !reflect.DeepEqual(*got[i], want[0]) {
 			return fmt.Errorf("topology %+v, rows %+v", got[i], want[0])
 		}
 		if x.r.IntN(2) == 0 {
-			v.Remember(want)
+			v.Remember(want, doc)
 		}
 	}
 	return nil

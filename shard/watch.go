@@ -33,9 +33,9 @@ type watched struct {
 	ids     []graph.VertexID
 }
 
-// ofVertices are the kinds of rows that belong to a vertex and are more than text.
+// ofVertices are the kinds of rows that belong to a vertex.
 var ofVertices = []byte{graph.RowVertex, graph.RowMade, graph.RowOut, graph.RowIn, graph.RowHalf,
-	graph.RowOverlay}
+	graph.RowOverlay, graph.RowDoc}
 
 // watch takes note of a version that is written.
 func (a *applier) watch(row []byte, version graph.Timestamp) {
@@ -59,7 +59,7 @@ func (a *applier) tell() {
 	}
 }
 
-// Versions passes the vertex of every stored version of a row that belongs to one, but for texts.
+// Versions passes the vertex of every stored version of a row that belongs to one.
 func (v *View) Versions(ctx context.Context,
 	yield func(id graph.VertexID, version graph.Timestamp)) error {
 	for _, kind := range ofVertices {

@@ -13,4 +13,5 @@
 //	     only if the rows before it are the same again: none is skipped, none repeated.
 //	QS3  All pages of an answer are cut out of the same whole, read from one snapshot.
 //	QS4  A token is taken only with the request that it was given for.
+//	QS5  A request in a conversation is admitted, bounded, refused and counted like any other.
 package queries

@@ -111,7 +111,7 @@ type rowSink struct {
 }
 
 // fewRows are probably all: they wait for what comes next, so that a short answer is one message.
-const fewRows = 256
+const fewRows = 1000
 
 // Header implements query.Sink.
 func (r *rowSink) Header(names []string) error {
@@ -127,17 +127,14 @@ func (r *rowSink) Rows(rows [][]query.Value) error {
 			return err
 		}
 	}
-	out := &queryv1.Rows{Rows: make([]*queryv1.ListValue, 0, len(rows))}
-	for _, row := range rows {
-		list := wire.List(row)
-		if r.rows++; r.rows > r.resume.behind {
-			out.Rows = append(out.Rows, list)
-			continue
-		}
-		if r.sum.add(list); r.rows == r.resume.behind && r.sum.sum() != r.resume.sum {
+	out := &queryv1.Rows{Rows: wire.Rows(rows)}
+	for ; len(out.Rows) > 0 && r.rows < r.resume.behind; out.Rows = out.Rows[1:] {
+		r.rows++
+		if r.sum.add(out.Rows[0]); r.rows == r.resume.behind && r.sum.sum() != r.resume.sum {
 			return notRepeatable()
 		}
 	}
+	r.rows += uint64(len(out.Rows))
 	if len(out.Rows) == 0 {
 		return nil
 	}
@@ -231,12 +228,16 @@ func (s *Server) Explain(_ context.Context, req *queryv1.ExplainRequest) (
 // deadline bounds it.
 func (s *Server) Export(req *queryv1.ExportRequest,
 	stream queryv1.QueryService_ExportServer) error {
+	types, err := edgeTypes("query.Export", req.GetEdgeTypes())
+	if err != nil {
+		return err
+	}
 	q, ctx, err := s.ask(stream.Context(), req, req.GetOptions())
 	if err != nil {
 		return err
 	}
 	defer q.close()
-	t, err := q.env.Export(ctx, req.GetRepo(), query.ExportSink{
+	t, err := q.env.Export(ctx, req.GetRepo(), query.ExportSink{Types: graph.NewEdgeSet(types...),
 		Symbols: func(symbols []*query.Symbol) error {
 			return patiently(ctx, func() error {
 				for _, sym := range symbols {

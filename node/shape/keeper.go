@@ -170,8 +170,10 @@ func (k *Keeper) step(ctx context.Context) error {
 		return err
 	}
 	if missing > 0 && calm {
+		began := time.Now()
 		err := k.build(ctx, t, read)
 		if errors.Is(err, topology.ErrBudget) || errors.Is(err, topology.ErrBusy) {
+			k.wait = max(k.wait, rest*time.Since(began))
 			k.giveUp(t, err)
 		}
 		return err

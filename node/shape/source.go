@@ -23,7 +23,10 @@ type Source struct {
 	tell         func(query.ShardRead) // nil if nobody asks what is read
 }
 
-var _ query.Walker = (*Source)(nil)
+var _ interface {
+	query.Walker
+	query.Sharer
+} = (*Source)(nil)
 
 // Over lays the topology over a source of rows that reads at a view.
 func (k *Keeper) Over(rows query.Source, read *views.Read) query.Source {
@@ -37,7 +40,7 @@ func (k *Keeper) Over(rows query.Source, read *views.Read) query.Source {
 
 func (s *Source) view() *topology.View {
 	t := s.keeper.now.Load()
-	if t == nil || !s.keeper.serves(t, s.read) {
+	if t == nil || s.read.By == views.Leaders || !s.keeper.serves(t, s.read) {
 		return nil
 	}
 	s.kept = t
@@ -53,7 +56,12 @@ func (s *Source) view() *topology.View {
 		}
 		seen, _ := at.Sees(version)
 		return seen
-	}, s.Source.Expand)
+	}, s.expandRows)
+}
+
+func (s *Source) expandRows(ctx context.Context, ids []graph.VertexID, spec *graph.ExpandSpec) (
+	[]graph.Adjacency, error) {
+	return s.Source.Expand(ctx, ids, spec)
 }
 
 // Expand implements query.Source.
@@ -71,11 +79,7 @@ func (s *Source) Expand(ctx context.Context, ids []graph.VertexID, spec *graph.E
 	if len(rest) == 0 {
 		return out, nil
 	}
-	asked := make([]graph.VertexID, len(rest))
-	for i, at := range rest {
-		asked[i] = ids[at]
-	}
-	lists, err := s.Source.Expand(ctx, asked, spec)
+	lists, err := s.Source.Expand(ctx, pick(ids, rest), spec)
 	if err != nil {
 		return nil, err
 	}
@@ -88,31 +92,61 @@ func (s *Source) Expand(ctx context.Context, ids []graph.VertexID, spec *graph.E
 // Lookup implements query.Source.
 func (s *Source) Lookup(ctx context.Context, ids []graph.VertexID, doc bool) ([]graph.Vertex,
 	error) {
-	var v *topology.View
-	if !doc {
-		v = s.open()
+	shared, err := s.Share(ctx, ids, doc)
+	out := make([]graph.Vertex, len(shared))
+	for i, v := range shared {
+		out[i] = *v
 	}
+	return out, err
+}
+
+// Share implements query.Sharer.
+func (s *Source) Share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*graph.Vertex,
+	error) {
+	v, asked := s.open(), ids
+	var out []*graph.Vertex
 	if v == nil {
-		return s.Source.Lookup(ctx, ids, doc)
+		out = make([]*graph.Vertex, len(ids))
+	} else {
+		var rest []int
+		out, rest = v.Lookup(ids, doc)
+		s.answered(ids, rest, func(r *query.ShardRead, _ int) { r.Rows++ })
+		asked = pick(ids, rest)
 	}
-	out, rest := v.Lookup(ids)
-	s.answered(ids, rest, func(r *query.ShardRead, _ int) { r.Rows++ })
-	if len(rest) == 0 {
+	if len(asked) == 0 {
 		return out, nil
-	}
-	asked := make([]graph.VertexID, len(rest))
-	for i, at := range rest {
-		asked[i] = ids[at]
 	}
 	list, err := s.Source.Lookup(ctx, asked, doc)
 	if err != nil {
 		return nil, err
 	}
-	v.Remember(list)
-	for i, at := range rest {
-		out[at] = list[i]
+	if v != nil {
+		v.Remember(list, doc)
+	}
+	for i := range out {
+		if out[i] == nil {
+			out[i], list = &list[0], list[1:]
+		}
 	}
 	return out, nil
+}
+
+// Remembered returns the vertices that are in memory for a read, with their documentation; nil in
+// the place of the others. It never waits.
+func (k *Keeper) Remembered(read *views.Read, ids []graph.VertexID) []*graph.Vertex {
+	if v := (&Source{keeper: k, read: read}).view(); v != nil {
+		out, _ := v.Lookup(ids, true)
+		return out
+	}
+	return make([]*graph.Vertex, len(ids))
+}
+
+func pick(ids []graph.VertexID, positions []int) []graph.VertexID {
+	out := make([]graph.VertexID, len(positions))
+	for i, at := range positions {
+		out[i] = ids[at]
+	}
+	return out
 }
 
 // Scan implements query.Source.

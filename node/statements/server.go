@@ -75,7 +75,7 @@ func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {
 // options are those of a strong read, or of one at a timestamp, with the bounds of the request.
 func options(o *queryv1.ReadOptions, at graph.Timestamp) *queryv1.ReadOptions {
 	return &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_STRONG, AsOf: uint64(at),
-		MaxRows: o.GetMaxRows(), MaxEdges: o.GetMaxEdges()}
+		MaxRows: o.GetMaxRows(), MaxEdges: o.GetMaxEdges(), MaxMemory: o.GetMaxMemory()}
 }
 
 // rowsOfMessage is how many rows a message has at most.
@@ -91,10 +91,7 @@ func answer(out *query.Written, trailer *queryv1.Trailer,
 			}
 			m = &queryv1.ExecuteResponse{}
 		}
-		m.Rows = &queryv1.Rows{}
-		for _, r := range part {
-			m.Rows.Rows = append(m.Rows.Rows, wire.List(r))
-		}
+		m.Rows = &queryv1.Rows{Rows: wire.Rows(part)}
 	}
 	m.Trailer = trailer
 	return send(m)

@@ -137,6 +137,11 @@ type text struct {
 	kind  queryv1.Value_StringValue
 }
 
+func (x *text) of(s string) *queryv1.Value {
+	x.kind.StringValue, x.value.Kind = s, &x.kind
+	return &x.value
+}
+
 // Value converts a Cypher value.
 func Value(v query.Value) *queryv1.Value {
 	switch v := v.(type) {
@@ -149,9 +154,7 @@ func Value(v query.Value) *queryv1.Value {
 	case float64:
 		return &queryv1.Value{Kind: &queryv1.Value_FloatValue{FloatValue: v}}
 	case string:
-		x := &text{kind: queryv1.Value_StringValue{StringValue: v}} // most values are texts
-		x.value.Kind = &x.kind
-		return &x.value
+		return new(text).of(v)
 	case []query.Value:
 		return &queryv1.Value{Kind: &queryv1.Value_ListValue{ListValue: List(v)}}
 	case map[string]query.Value:
@@ -178,6 +181,31 @@ func List(in []query.Value) *queryv1.ListValue {
 	out := &queryv1.ListValue{Values: make([]*queryv1.Value, len(in))}
 	for i, v := range in {
 		out.Values[i] = Value(v)
+	}
+	return out
+}
+
+// Rows converts rows of one width. What they are made of is allocated at once.
+func Rows(rows [][]query.Value) []*queryv1.ListValue {
+	if len(rows) == 0 {
+		return nil
+	}
+	out, lists := make([]*queryv1.ListValue, len(rows)), make([]queryv1.ListValue, len(rows))
+	cells := make([]*queryv1.Value, 0, len(rows)*len(rows[0]))
+	var texts []text
+	for i, row := range rows {
+		for _, v := range row {
+			s, ok := v.(string)
+			if !ok {
+				cells = append(cells, Value(v))
+				continue
+			}
+			if len(texts) == 0 {
+				texts = make([]text, len(rows)-i)
+			}
+			cells, texts = append(cells, texts[0].of(s)), texts[1:]
+		}
+		out[i], lists[i].Values = &lists[i], slices.Clip(cells[len(cells)-len(row):])
 	}
 	return out
 }

@@ -71,13 +71,17 @@ func (x *run) eval(e plan.Expr, w row) (any, error) {
 }
 
 func (x *run) evalAll(list []plan.Expr, w row) ([]any, error) {
-	out := make([]any, len(list))
-	for i, e := range list {
+	return x.evalInto(make([]any, 0, len(list)), list, w)
+}
+
+// evalInto appends the values of expressions.
+func (x *run) evalInto(out []any, list []plan.Expr, w row) ([]any, error) {
+	for _, e := range list {
 		v, err := x.eval(e, w)
 		if err != nil {
 			return nil, err
 		}
-		out[i] = v
+		out = append(out, v)
 	}
 	return out, nil
 }

@@ -69,6 +69,7 @@ func targets(rows []row, to *plan.Slot) []graph.VertexID {
 }
 
 func (s *expandStep) follow(w row, from *read.Vertex, edges []graph.HalfEdge) error {
+	s.last = max(s.last, min(len(edges), read.BatchRows))
 	for i := range edges {
 		h := &edges[i]
 		if s.op.Out && !h.Out && h.Other == from.ID {

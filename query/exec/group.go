@@ -14,6 +14,7 @@ type aggregateStep struct {
 	groups map[string]*group
 	sorted []*group // in the order in which they came up
 	held   int64
+	args   []any // of the aggregate at hand
 }
 
 type group struct {
@@ -84,8 +85,8 @@ func (s *aggregateStep) newGroup(w row) *group {
 func (s *aggregateStep) add(g *group, w row) error {
 	for i := range s.op.Aggs {
 		a := &s.op.Aggs[i]
-		args, err := s.x.evalAll(a.Args, w)
-		if err != nil {
+		args, err := s.x.evalInto(s.args[:0], a.Args, w)
+		if s.args = args; err != nil {
 			return err
 		}
 		if err := g.state[i].Add(args); err != nil {

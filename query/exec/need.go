@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
@@ -32,7 +34,9 @@ func (x *run) prepare(rows []row, n *plan.Need) error {
 	var vs []*read.Vertex
 	for _, slot := range n.Vertices {
 		for _, w := range rows {
-			vs = collectVertices(vs, w[slot])
+			if vs = collectVertices(vs, w[slot]); len(vs) == 1 {
+				vs = slices.Grow(vs, len(rows)-1)
+			}
 		}
 	}
 	return x.r.Fetch(x.ctx, vs, n.Doc)

@@ -99,6 +99,8 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 			return &trailStep{flow: f, op: op, adj: newAdjacency(x, op)}, nil
 		}
 		return &expandStep{flow: f, op: op}, nil
+	case *plan.CountReach:
+		return newCountReachStep(f, op), nil
 	case *plan.Ends:
 		return &endsStep{flow: f, op: op}, nil
 	case *plan.Shortest:

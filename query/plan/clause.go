@@ -52,6 +52,9 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 		s.width = 0
 		b := &binder{shared: s, scope: newScope()}
 		ops, columns := b.part(&stmt.Parts[i])
+		if !q.Writes { // it searches when all rows have come, and would see what they change
+			ops = countReached(ops)
+		}
 		part := &Part{Ops: ops, Width: s.width}
 		for _, c := range columns {
 			part.Out = append(part.Out, c.slot.N)
@@ -178,27 +181,6 @@ func splitAnd(e Expr) []Expr {
 		return append(splitAnd(and.L), splitAnd(and.R)...)
 	}
 	return []Expr{e}
-}
-
-// countOnly replaces counting all that a scan finds by asking for the number.
-func countOnly(ops []Op) []Op {
-	if len(ops) < 2 {
-		return ops
-	}
-	scan, ok := ops[0].(*LabelScan)
-	agg, ok2 := ops[1].(*Aggregate)
-	if !ok || !ok2 || scan.Pointed || len(agg.Keys) > 0 || len(agg.Aggs) != 1 || agg.Row != nil {
-		return ops
-	}
-	if l := scan.Labels; l != nil && !l.counted() {
-		return ops
-	}
-	a := agg.Aggs[0]
-	if a.Fn.Name != "count" || len(a.Args) > 0 && a.Args[0] != Expr(scan.To) {
-		return ops
-	}
-	count := &CountScan{To: a.To, Labels: scan.Labels, Repo: scan.Repo}
-	return append([]Op{count}, ops[2:]...)
 }
 
 // procedure plans CALL of a procedure and returns the columns that it binds.

@@ -98,6 +98,8 @@ func (e *estimator) computing(op Op, rows float64) float64 {
 	switch op := op.(type) {
 	case *CountScan:
 		return rows
+	case *CountReach:
+		return 1
 	case *Aggregate:
 		if len(op.Keys) == 0 {
 			return 1

@@ -31,7 +31,7 @@ type Part struct {
 // Op is one step. It takes rows and gives rows; the first one of a part takes one row of nulls.
 //
 //	finding     *Seek *IndexScan *LabelScan *CountScan
-//	following   *Expand *Ends *Shortest *Repeat *Choose *MakePath
+//	following   *Expand *CountReach *Ends *Shortest *Repeat *Choose *MakePath
 //	computing   *Filter *Project *Aggregate *Distinct *Sort *Skip *Limit *Unwind
 //	subqueries  *Optional *Collect *CallQuery *Procedure
 //	writing     *Gate *Create *Merge *Set *Delete
@@ -86,6 +86,13 @@ type Expand struct {
 	Min, Max int
 	Reach    bool // each end once: trails are not enumerated
 	Reverse  bool // the pattern reads from To to From: turn the list of edges round
+}
+
+// CountReach gives one row: how many different vertices Reach leads to from all rows together.
+type CountReach struct {
+	Reach  *Expand
+	Others bool // a search's own start does not count
+	To     *Slot
 }
 
 // Ends goes from an edge that is bound to its two ends. Where one of them is bound it must be the
@@ -265,25 +272,26 @@ type ProcedureColumn struct {
 	To     *Slot
 }
 
-func (*Seek) step()      {}
-func (*IndexScan) step() {}
-func (*LabelScan) step() {}
-func (*CountScan) step() {}
-func (*Expand) step()    {}
-func (*Ends) step()      {}
-func (*Shortest) step()  {}
-func (*Repeat) step()    {}
-func (*Choose) step()    {}
-func (*Filter) step()    {}
-func (*MakePath) step()  {}
-func (*Project) step()   {}
-func (*Aggregate) step() {}
-func (*Distinct) step()  {}
-func (*Sort) step()      {}
-func (*Skip) step()      {}
-func (*Limit) step()     {}
-func (*Unwind) step()    {}
-func (*Optional) step()  {}
-func (*Collect) step()   {}
-func (*CallQuery) step() {}
-func (*Procedure) step() {}
+func (*Seek) step()       {}
+func (*IndexScan) step()  {}
+func (*LabelScan) step()  {}
+func (*CountScan) step()  {}
+func (*CountReach) step() {}
+func (*Expand) step()     {}
+func (*Ends) step()       {}
+func (*Shortest) step()   {}
+func (*Repeat) step()     {}
+func (*Choose) step()     {}
+func (*Filter) step()     {}
+func (*MakePath) step()   {}
+func (*Project) step()    {}
+func (*Aggregate) step()  {}
+func (*Distinct) step()   {}
+func (*Sort) step()       {}
+func (*Skip) step()       {}
+func (*Limit) step()      {}
+func (*Unwind) step()     {}
+func (*Optional) step()   {}
+func (*Collect) step()    {}
+func (*CallQuery) step()  {}
+func (*Procedure) step()  {}

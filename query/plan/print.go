@@ -103,7 +103,7 @@ func (p *printer) op(op Op, depth int) {
 		p.line(depth, "scan %s%s%s", element(op.To, op.Labels), pointed, repoText(op.Repo))
 	case *CountScan:
 		p.line(depth, "count %s as %s%s", element(&Slot{}, op.Labels), op.To.Name, repoText(op.Repo))
-	case *Expand, *Ends, *Shortest, *Repeat, *Choose:
+	case *Expand, *CountReach, *Ends, *Shortest, *Repeat, *Choose:
 		p.followOp(op, depth)
 	case *Filter:
 		p.line(depth, "filter %s", texts(op.Conds, " AND "))
@@ -137,6 +137,12 @@ func (p *printer) followOp(op Op, depth int) {
 	switch op := op.(type) {
 	case *Expand:
 		p.line(depth, "%s %s%s", op.verb(), op.pattern(), uniqueText(op.Unique))
+	case *CountReach:
+		but := ""
+		if op.Others {
+			but = " but " + op.Reach.From.Name
+		}
+		p.line(depth, "count reach %s%s as %s", op.Reach.pattern(), but, op.To.Name)
 	case *Ends:
 		x := Expand{From: op.Left, To: op.Right, Edge: op.Edge, Out: op.Out, In: op.In}
 		p.line(depth, "ends %s%s", x.pattern(), uniqueText(op.Unique))

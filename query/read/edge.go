@@ -169,7 +169,7 @@ func (r *Reader) Fill(ctx context.Context, edges []*EdgeHandle) error {
 		byID[id] = append(byID[id], e)
 		e.filled = true
 	}
-	return r.sources(ctx, ids, func(id EdgeID, h *graph.HalfEdge) {
+	return r.sources(ctx, ids, true, func(id EdgeID, h *graph.HalfEdge) {
 		for _, e := range byID[id] {
 			if h.ID == (graph.EdgeID{}) {
 				e.resolution, e.provenance = h.Resolution, h.Provenance
@@ -182,7 +182,7 @@ func (r *Reader) Fill(ctx context.Context, edges []*EdgeHandle) error {
 // Sites reads where edges occur in the source, from the side of their source vertex.
 func (r *Reader) Sites(ctx context.Context, edges []EdgeID) (map[EdgeID]*graph.HalfEdge, error) {
 	out := make(map[EdgeID]*graph.HalfEdge, len(edges))
-	err := r.sources(ctx, edges, func(id EdgeID, h *graph.HalfEdge) { out[id] = h })
+	err := r.sources(ctx, edges, true, func(id EdgeID, h *graph.HalfEdge) { out[id] = h })
 	return out, err
 }
 
@@ -197,7 +197,7 @@ func (r *Reader) Edges(ctx context.Context, ids []EdgeID) ([]*Edge, error) {
 		return nil, err
 	}
 	found := make(map[EdgeID]*Edge, len(ids))
-	err := r.sources(ctx, ids, func(id EdgeID, h *graph.HalfEdge) {
+	err := r.sources(ctx, ids, true, func(id EdgeID, h *graph.HalfEdge) {
 		found[id] = MakeEdge(id.Src.Props, h)
 	})
 	if err != nil {
@@ -214,10 +214,10 @@ func (r *Reader) Edges(ctx context.Context, ids []EdgeID) ([]*Edge, error) {
 
 // sources reads edges from the side of their sources, which has the places. It may find more edges
 // than were asked for.
-func (r *Reader) sources(ctx context.Context, edges []EdgeID,
+func (r *Reader) sources(ctx context.Context, edges []EdgeID, sites bool,
 	found func(EdgeID, *graph.HalfEdge)) error {
 	for at := 0; at < len(edges); at += BatchRows {
-		spec := graph.ExpandSpec{Out: true, Sites: true}
+		spec := graph.ExpandSpec{Out: true, Sites: sites}
 		var srcs []*Vertex
 		have, want := map[*Vertex]bool{}, map[*Vertex]bool{}
 		for _, e := range edges[at:min(at+BatchRows, len(edges))] {

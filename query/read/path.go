@@ -123,10 +123,9 @@ func join(head, tail *side, met *Vertex) []EdgeID {
 func (r *Reader) EdgesOf(ctx context.Context, ids []EdgeID, q *PathSearch) ([]*EdgeHandle, error) {
 	found := make(map[EdgeID]*EdgeHandle, len(ids))
 	spec := q.Spec(true, true)
-	err := r.sources(ctx, ids, func(id EdgeID, h *graph.HalfEdge) {
+	err := r.sources(ctx, ids, false, func(id EdgeID, h *graph.HalfEdge) {
 		if found[id] == nil && spec.Allows(h) {
 			found[id] = HoldEdge(id.Src, id.Dst, h)
-			found[id].half, found[id].filled = h, true
 		}
 	})
 	if err != nil {

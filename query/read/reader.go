@@ -33,9 +33,8 @@ type Reader struct {
 	Draft  *draft.Draft    // what a query that writes has changed; src, too, is it then
 	Writes int             // how often it has changed something: what was read before is old
 
-	vertices  map[graph.VertexID]*Vertex
-	spare     []Vertex // made in advance: many at a time cost less
-	held      int64    // bytes by Charge and by vertices
+	vertices  handles
+	held      int64 // bytes by Charge and by vertices
 	propsHeld int64
 	most      int64 // held at one time since Mark
 	lent      int64 // by the node
@@ -48,8 +47,7 @@ type Reader struct {
 
 // NewReader returns a reader of one snapshot.
 func NewReader(src Source, snap *Snapshot, limits Limits) *Reader {
-	return &Reader{src: src, snap: snap, limits: limits.WithDefaults(),
-		vertices: map[graph.VertexID]*Vertex{}, ctx: context.Background()}
+	return &Reader{src: src, snap: snap, limits: limits.WithDefaults(), ctx: context.Background()}
 }
 
 // NewWriter returns the reader of a query that writes: it sees what the draft has changed.
@@ -101,14 +99,9 @@ func (r *Reader) Live(ctx context.Context) (context.Context, error) {
 
 // Vertex returns the handle of an id.
 func (r *Reader) Vertex(id graph.VertexID) *Vertex {
-	v := r.vertices[id]
-	if v == nil {
-		if len(r.spare) == 0 {
-			r.spare = make([]Vertex, min(max(len(r.vertices), 8), 256))
-		}
-		v, r.spare = &r.spare[0], r.spare[1:]
-		v.ID, v.Content, v.r = id, v, r
-		r.vertices[id] = v
+	v, fresh := r.vertices.of(id)
+	if fresh {
+		v.Content, v.r = v, r
 		r.held += handleBytes
 	}
 	return v
@@ -170,8 +163,10 @@ func (r *Reader) borrow() error {
 
 // dropProps forgets all properties; they are fetched again where they are needed.
 func (r *Reader) dropProps() {
-	for _, v := range r.vertices {
-		v.Props, v.doc = nil, false
+	for _, v := range r.vertices.slots {
+		if v != nil {
+			v.Props, v.doc = nil, false
+		}
 	}
 	r.propsHeld = 0
 }
@@ -242,29 +237,32 @@ func (r *Reader) Fetch(ctx context.Context, vs []*Vertex, doc bool) error {
 	if err := r.roomForProps(); err != nil {
 		return err
 	}
-	var ids []graph.VertexID
-	seen := make(map[graph.VertexID]struct{}, missing)
+	batch := make([]*Vertex, 0, min(missing, BatchRows))
 	for i, v := range vs {
-		if _, dup := seen[v.ID]; !dup && (v.Props == nil || doc && !v.doc) {
-			seen[v.ID] = struct{}{}
-			ids = append(ids, v.ID)
+		if !v.asked && (v.Props == nil || doc && !v.doc) {
+			v.asked = true
+			batch = append(batch, v)
 		}
-		if len(ids) == BatchRows || i == len(vs)-1 && len(ids) > 0 {
-			if err := r.lookup(ctx, ids, doc); err != nil {
+		if len(batch) == BatchRows || i == len(vs)-1 && len(batch) > 0 {
+			if err := r.lookup(ctx, batch, doc); err != nil {
 				return err
 			}
-			ids = ids[:0]
+			batch = batch[:0]
 		}
 	}
 	return nil
 }
 
-func (r *Reader) lookup(ctx context.Context, ids []graph.VertexID, doc bool) error {
+func (r *Reader) lookup(ctx context.Context, vs []*Vertex, doc bool) error {
+	ids := make([]graph.VertexID, len(vs))
+	for i, v := range vs {
+		ids[i], v.asked = v.ID, false
+	}
 	ctx, err := r.Live(ctx)
 	if err != nil {
 		return err
 	}
-	found, err := r.src.Lookup(ctx, ids, doc)
+	found, err := r.share(ctx, ids, doc)
 	if err != nil {
 		return SourceError(ctx, err)
 	}
@@ -273,12 +271,24 @@ func (r *Reader) lookup(ctx context.Context, ids []graph.VertexID, doc bool) err
 			len(ids), len(found))
 	}
 	r.cost.VerticesRead += int64(len(ids))
-	for i := range found {
-		p := found[i]
-		p.ID = ids[i]
-		r.SetProps(r.Vertex(ids[i]), &p, doc)
+	for i, v := range vs {
+		r.SetProps(v, found[i], doc)
 	}
 	return nil
+}
+
+// share is Sharer.Share for any source.
+func (r *Reader) share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*graph.Vertex,
+	error) {
+	if s, ok := r.src.(Sharer); ok {
+		return s.Share(ctx, ids, doc)
+	}
+	found, err := r.src.Lookup(ctx, ids, doc)
+	out := make([]*graph.Vertex, len(found))
+	for i := range min(len(found), len(ids)) {
+		found[i].ID, out[i] = ids[i], &found[i]
+	}
+	return out, err
 }
 
 // Scan passes the vertices that an index finds to yield, each once, with their properties.
@@ -319,14 +329,14 @@ func (r *Reader) scanned(found []graph.Vertex, doc bool, seen map[*Vertex]struct
 		n := min(len(found), BatchRows)
 		batch := make([]*Vertex, 0, n)
 		for i := range found[:n] {
-			p := found[i]
+			p := &found[i]
 			v := r.Vertex(p.ID)
 			if _, dup := seen[v]; dup {
 				continue
 			}
 			seen[v] = struct{}{}
 			if v.Props == nil || doc && !v.doc {
-				r.SetProps(v, &p, doc)
+				r.SetProps(v, p, doc)
 			}
 			batch = append(batch, v)
 		}
@@ -411,6 +421,7 @@ func (r *Reader) expandPart(ctx context.Context, vs []*Vertex, spec graph.Expand
 		if err := r.Visited(len(lists[i].Edges)); err != nil {
 			return err
 		}
+		r.vertices.expect(len(lists[i].Edges))
 		if len(spec.Named) > 0 {
 			r.noteTypes(lists[i].Edges)
 		}

@@ -14,13 +14,19 @@ type Source interface {
 	Lookup(ctx context.Context, ids []graph.VertexID, doc bool) ([]graph.Vertex, error)
 	// Scan passes the vertices that an index finds to yield, in an order that does not change
 	// between equal scans. Vertices that are only pointed at are in no index. The limit of spec
-	// holds per shard.
+	// holds per shard. Yield may keep what it is passed.
 	Scan(ctx context.Context, spec *graph.ScanSpec, yield func([]graph.Vertex) error) error
 	// Count returns how many vertices Scan would pass.
 	Count(ctx context.Context, spec *graph.ScanSpec) (int64, error)
 	// Expand returns the edges of each id, in the order of ids.
 	Expand(ctx context.Context, ids []graph.VertexID, spec *graph.ExpandSpec) ([]graph.Adjacency,
 		error)
+}
+
+// Sharer is what a Source may be, too: it has vertices in memory, and need not copy them.
+type Sharer interface {
+	// Share is Lookup for who changes none of the vertices.
+	Share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*graph.Vertex, error)
 }
 
 // Walker is what a Source may be, too: it walks over the graph without reading edges one by one,

@@ -13,7 +13,9 @@ import (
 type Vertex struct {
 	value.Vertex
 	Props *graph.Vertex
-	doc   bool // Props has the documentation
+	doc   bool   // Props has the documentation
+	asked bool   // for, by the Fetch under way
+	hash  uint32 // of its id
 	r     *Reader
 }
 

@@ -16,6 +16,20 @@ func (r *Reader) spend(edges, bytes int64) error {
 // nothing was passed.
 func (r *Reader) Reach(ctx context.Context, w *graph.Walk, yield func(*Vertex) error) (ok bool,
 	err error) {
+	return r.Levels(ctx, w, func(found []graph.VertexID) error {
+		r.vertices.expect(len(found))
+		for _, id := range found {
+			if err := yield(r.Vertex(id)); err != nil {
+				return err
+			}
+		}
+		return r.CheckMemory()
+	})
+}
+
+// Levels is Reach for who needs only ids; they come level by level.
+func (r *Reader) Levels(ctx context.Context, w *graph.Walk, level func([]graph.VertexID) error) (
+	ok bool, err error) {
 	walker, ok := r.src.(Walker)
 	if !ok {
 		return false, nil
@@ -26,12 +40,7 @@ func (r *Reader) Reach(ctx context.Context, w *graph.Walk, yield func(*Vertex) e
 	var failed error
 	w.Spend = r.spend
 	ok, err = walker.Reach(ctx, w, func(found []graph.VertexID) error {
-		for i := 0; i < len(found) && failed == nil; i++ {
-			failed = yield(r.Vertex(found[i]))
-		}
-		if failed == nil {
-			failed = r.CheckMemory()
-		}
+		failed = level(found)
 		return failed
 	})
 	if failed != nil {

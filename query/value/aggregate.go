@@ -4,15 +4,15 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/codegraphdb/codegraph/graph"
 )
 
-// Aggregate gathers the values of one group. Parts of a group may be gathered apart, in different
-// shards, and merged.
+// Aggregate gathers the values of one group.
 type Aggregate interface {
-	// Add takes the arguments of the call for one row; count(*) has none. Nulls are left out.
+	// Add takes the arguments of the call for one row; count(*) has none. Nulls are left out. It
+	// does not keep the list.
 	Add(args []any) error
-	// Merge adds what another aggregate of the same making has gathered, as if its rows came next.
-	Merge(other Aggregate) error
 	// Result is the value for all rows so far.
 	Result() (any, error)
 }
@@ -55,36 +55,36 @@ func AggregateNames() []string {
 // New begins a group. With distinct, arguments that came before are left out.
 func (f *AggregateFunction) New(distinct bool) Aggregate {
 	if distinct {
-		return &distinctValues{inner: f.make(), seen: map[string]bool{}}
+		return &distinctValues{inner: f.make(), seen: map[string]bool{},
+			vertices: map[graph.VertexID]struct{}{}}
 	}
 	return f.make()
 }
 
-// distinctValues passes on what it has not seen. It keeps what it passed on, to merge it elsewhere.
+// distinctValues passes on what it has not seen.
 type distinctValues struct {
-	inner Aggregate
-	seen  map[string]bool
-	args  [][]any
-	key   []byte // of the last ones
+	inner    Aggregate
+	seen     map[string]bool
+	vertices map[graph.VertexID]struct{} // they need no key
+	key      []byte                      // of the last ones
 }
 
 func (d *distinctValues) Add(args []any) error {
+	if len(args) == 1 {
+		if v, ok := args[0].(*Vertex); ok {
+			before := len(d.vertices)
+			if d.vertices[v.ID] = struct{}{}; len(d.vertices) == before {
+				return nil
+			}
+			return d.inner.Add(args)
+		}
+	}
 	d.key = appendKeys(d.key[:0], args)
 	if d.seen[string(d.key)] {
 		return nil
 	}
 	d.seen[string(d.key)] = true
-	d.args = append(d.args, args)
 	return d.inner.Add(args)
-}
-
-func (d *distinctValues) Merge(other Aggregate) error {
-	for _, args := range other.(*distinctValues).args {
-		if err := d.Add(args); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (d *distinctValues) Result() (any, error) { return d.inner.Result() }
@@ -95,11 +95,6 @@ func (c *count) Add(args []any) error {
 	if len(args) == 0 || args[0] != nil {
 		c.n++
 	}
-	return nil
-}
-
-func (c *count) Merge(other Aggregate) error {
-	c.n += other.(*count).n
 	return nil
 }
 
@@ -120,8 +115,6 @@ func (s *sum) Add(args []any) error {
 	return err
 }
 
-func (s *sum) Merge(other Aggregate) error { return s.Add([]any{other.(*sum).total}) }
-
 func (s *sum) Result() (any, error) { return s.total, nil }
 
 type average struct {
@@ -138,13 +131,6 @@ func (a *average) Add(args []any) error {
 	}
 	a.total += ToFloat(args[0])
 	a.n++
-	return nil
-}
-
-func (a *average) Merge(other Aggregate) error {
-	o := other.(*average)
-	a.total += o.total
-	a.n += o.n
 	return nil
 }
 
@@ -169,8 +155,6 @@ func (e *extreme) Add(args []any) error {
 	return nil
 }
 
-func (e *extreme) Merge(other Aggregate) error { return e.Add([]any{other.(*extreme).best}) }
-
 func (e *extreme) Result() (any, error) { return e.best, nil }
 
 type collect struct{ items []any }
@@ -179,11 +163,6 @@ func (c *collect) Add(args []any) error {
 	if args[0] != nil {
 		c.items = append(c.items, args[0])
 	}
-	return nil
-}
-
-func (c *collect) Merge(other Aggregate) error {
-	c.items = append(c.items, other.(*collect).items...)
 	return nil
 }
 
@@ -204,11 +183,6 @@ func (d *deviation) Add(args []any) error {
 		return badArgument(d.name, args[0], "numbers")
 	}
 	d.numbers = append(d.numbers, ToFloat(args[0]))
-	return nil
-}
-
-func (d *deviation) Merge(other Aggregate) error {
-	d.numbers = append(d.numbers, other.(*deviation).numbers...)
 	return nil
 }
 

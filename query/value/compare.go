@@ -18,6 +18,9 @@ func Equal(a, b any) any {
 	case string: // what filters compare most
 		b, ok := b.(string)
 		return ok && a == b
+	case *Vertex:
+		b, ok := b.(*Vertex)
+		return ok && a.ID == b.ID
 	case []any:
 		if b, ok := b.([]any); ok {
 			return equalLists(a, b)

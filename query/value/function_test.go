@@ -191,26 +191,17 @@ func TestAggregates(t *testing.T) {
 		f := FindAggregate(name)
 		rows := rowsFor(f)
 		for i, distinct := range []bool{false, true} {
-			for cut := range rows { // gathered in two parts, the first of which may be empty
-				a, b := f.New(distinct), f.New(distinct)
-				for j, r := range rows {
-					part := a
-					if j >= cut {
-						part = b
-					}
-					if err := part.Add(r); err != nil {
-						t.Fatal(err)
-					}
-				}
-				if err := a.Merge(b); err != nil {
+			a := f.New(distinct)
+			for _, r := range rows {
+				if err := a.Add(r); err != nil {
 					t.Fatal(err)
 				}
-				got, err := a.Result()
-				if x, ok := got.(float64); ok {
-					got = math.Round(x*1e6) / 1e6
-				}
-				is(t, name, got, err, results[i])
 			}
+			got, err := a.Result()
+			if x, ok := got.(float64); ok {
+				got = math.Round(x*1e6) / 1e6
+			}
+			is(t, name, got, err, results[i])
 		}
 	}
 }

@@ -31,7 +31,7 @@ type block struct {
 	grams gramSet               // of names
 	kind  [blockSize]graph.VertexKind
 	rows  [blockSize / 64]uint64 // vertices to be read from the rows (T3)
-	memo  [blockSize]atomic.Pointer[graph.Vertex]
+	memo  [blockSize]atomic.Pointer[remembered]
 }
 
 // empty stands for blocks of which nothing is known: vertices without edges and names.
@@ -40,8 +40,13 @@ var empty = &block{}
 // apart tells whether a vertex is marked.
 func (b *block) apart(place uint32) bool { return b.rows[place/64]&(1<<(place%64)) != 0 }
 
+// strip returns where the names of a strip are, with the zero byte behind the last.
+func (b *block) strip(n int) (from, to int) {
+	return int(b.named[n*stripSize]), int(b.named[(n+1)*stripSize]) + 1
+}
+
 func (b *block) bytes() int64 {
-	const fixed = 2*4*(blockSize+1) + (1+8)*blockSize + blockSize/8 + gramBits/8 + 96
+	const fixed = 2*4*(blockSize+1) + (1+8)*blockSize + blockSize/8 + 2*grams + 96
 	return fixed + int64(6*len(b.to)+len(b.names))
 }
 
@@ -114,7 +119,10 @@ func (x *builder) done(from uint32) *block {
 	x.b.to, x.b.class = slices.Concat(x.b.to), slices.Concat(x.b.class) // without room for more
 	x.names.WriteByte(0)
 	x.b.names = strings.Clone(x.names.String())
-	x.b.grams = gramsOf(x.b.names)
+	for strip := range strips {
+		from, to := x.b.strip(strip)
+		x.b.grams.add(strip, x.b.names[from:to])
+	}
 	return x.b
 }
 

@@ -1,33 +1,33 @@
 package topology
 
-// gramBits is the size of a gramSet. The names of 256 functions of kubernetes have 1,000 to 1,400
-// different runs of three bytes: with these many bits, one run in twelve to sixteen that a block
-// lacks seems to be there.
-const gramBits = 1 << 14
+// The names of a block are searched in strips. Those of a strip have some 200 different runs of
+// three bytes, so one run in five that it lacks seems to be there, and hardly any word.
+const (
+	strips    = 16
+	stripSize = blockSize / strips
+	grams     = 1 << 10
+)
 
-// gramSet tells which runs of three bytes a text may have: all that it has, and a few more.
-type gramSet [gramBits / 64]uint64
+// gramSet tells, for the hash of each run of three bytes, which strips have such a run.
+type gramSet [grams]uint16
 
-// gramsOf returns the runs of a text.
-func gramsOf(text string) (s gramSet) {
+// add takes in the text of a strip.
+func (s *gramSet) add(strip int, text string) {
 	for i := range max(0, len(text)-2) {
-		n := gram(text[i:])
-		s[n/64] |= 1 << (n % 64)
+		s[gram(text[i:])] |= 1 << strip
 	}
-	return s
 }
 
-// may tells whether the set's text may hold a text; false is certain.
-func (s *gramSet) may(text string) bool {
-	for i := range max(0, len(text)-2) {
-		if n := gram(text[i:]); s[n/64]&(1<<(n%64)) == 0 {
-			return false
-		}
+// may returns the strips that may hold a text; the others certainly do not.
+func (s *gramSet) may(text string) uint16 {
+	left := uint16(1<<strips - 1)
+	for i := 0; i+2 < len(text) && left != 0; i++ {
+		left &= s[gram(text[i:])]
 	}
-	return true
+	return left
 }
 
 func gram(text string) uint32 {
 	const odd = 0x9E3779B1 // spreads the bits (Knuth, The Art of Computer Programming 3, 6.4)
-	return (uint32(text[0]) | uint32(text[1])<<8 | uint32(text[2])<<16) * odd / (1 << 32 / gramBits)
+	return (uint32(text[0]) | uint32(text[1])<<8 | uint32(text[2])<<16) * odd / (1 << 32 / grams)
 }

@@ -13,9 +13,25 @@ const memoShare = 4
 // from.
 type memo struct{ size atomic.Int64 }
 
+// remembered is a vertex that was looked up.
+type remembered struct {
+	bare   graph.Vertex // without its documentation
+	doc    string
+	hasDoc bool // it was asked for
+}
+
+func (r *remembered) bytes() int64 {
+	const fixed = 400 // without its strings
+	if r == nil {
+		return 0
+	}
+	x := &r.bare
+	return fixed + int64(len(x.Key)+len(x.Name)+len(x.Path)+len(x.Signature)+len(r.doc))
+}
+
 // recall returns where a vertex would be remembered, nil if that is nowhere. The topology is
 // locked.
-func (v *View) recall(id graph.VertexID) *atomic.Pointer[graph.Vertex] {
+func (v *View) recall(id graph.VertexID) *atomic.Pointer[remembered] {
 	number, _, known := v.t.find(id)
 	if _, touched := v.touched[number]; !known || touched {
 		return nil
@@ -27,39 +43,44 @@ func (v *View) recall(id graph.VertexID) *atomic.Pointer[graph.Vertex] {
 	return &v.blocks[n].memo[number%blockSize]
 }
 
-// Lookup returns vertices that were looked up before, as the rows have them but for their texts.
-// The positions of the others are in rest.
-func (v *View) Lookup(ids []graph.VertexID) (out []graph.Vertex, rest []int) {
-	out = make([]graph.Vertex, len(ids))
+// Lookup returns vertices that were looked up before, as the rows have them. They must not be
+// changed. The positions of the others are in rest.
+func (v *View) Lookup(ids []graph.VertexID, doc bool) (out []*graph.Vertex, rest []int) {
+	out = make([]*graph.Vertex, len(ids))
 	v.t.mu.RLock()
 	defer v.t.mu.RUnlock()
 	for i, id := range ids {
+		var known *remembered
 		if at := v.recall(id); at != nil {
-			if known := at.Load(); known != nil {
-				out[i] = *known
-				continue
-			}
+			known = at.Load()
 		}
-		rest = append(rest, i)
+		switch {
+		case known == nil || doc && !known.hasDoc:
+			rest = append(rest, i)
+		case doc && known.doc != "":
+			out[i] = new(known.bare)
+			out[i].Doc = known.doc
+		default:
+			out[i] = &known.bare
+		}
 	}
 	return out, rest
 }
 
-// Remember takes in what the rows say of vertices, without their texts. When there is no room,
-// everything is forgotten.
-func (v *View) Remember(list []graph.Vertex) {
-	const fixed = 400 // a vertex without its strings
+// Remember takes in what the rows say of vertices, with or without their documentation. When there
+// is no room, everything is forgotten.
+func (v *View) Remember(list []graph.Vertex, doc bool) {
 	v.t.mu.RLock()
 	defer v.t.mu.RUnlock()
 	size := int64(0)
 	for i := range list {
-		x := list[i]
-		if x.Kind == graph.KindNone { // perhaps its shard could not be read
+		at := v.recall(list[i].ID)
+		if at == nil || list[i].Kind == graph.KindNone { // perhaps its shard could not be read
 			continue
 		}
-		if at := v.recall(x.ID); at != nil && at.Swap(&x) == nil {
-			size += fixed + int64(len(x.Key)+len(x.Name)+len(x.Path)+len(x.Signature))
-		}
+		r := &remembered{list[i], list[i].Doc, doc}
+		r.bare.Doc = ""
+		size += r.bytes() - at.Swap(r).bytes()
 	}
 	if v.t.memo.size.Add(size) <= v.t.budget/memoShare {
 		return

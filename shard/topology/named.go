@@ -1,7 +1,9 @@
 package topology
 
 import (
+	"bytes"
 	"cmp"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -24,8 +26,10 @@ type Named struct {
 // SortNamed sorts vertices of a shard as its index of names in lower case has them.
 func SortNamed(list []Named) {
 	slices.SortFunc(list, func(a, b Named) int {
-		return cmp.Or(cmp.Compare(a.ID[0], b.ID[0]), strings.Compare(a.Low, b.Low),
-			slices.Compare(a.ID[:], b.ID[:]))
+		if a.ID[0] != b.ID[0] {
+			return cmp.Compare(a.ID[0], b.ID[0])
+		}
+		return cmp.Or(strings.Compare(a.Low, b.Low), bytes.Compare(a.ID[:], b.ID[:]))
 	})
 }
 
@@ -43,7 +47,7 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 	if spec.Match == graph.MatchExact {
 		text += "\x00"
 	}
-	names := 0
+	s, names := search{v, text, rarest(text), spec.Kinds}, 0
 	found = make([][]Named, len(v.own))
 	for i, own := range v.own {
 		for _, n := range own {
@@ -51,11 +55,11 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 				continue
 			}
 			odd = v.odd(odd, n)
-			if !v.blocks[n].grams.may(text) {
-				continue
+			for may := v.blocks[n].grams.may(text); may != 0; may &= may - 1 {
+				from, to := v.blocks[n].strip(bits.TrailingZeros16(may))
+				found[i] = s.within(found[i], n, from, to)
+				names += to - from
 			}
-			found[i] = v.search(found[i], n, text, spec)
-			names += len(v.blocks[n].names)
 		}
 		if len(odd) > maxOdd || names > maxNames {
 			return nil, nil, false
@@ -82,11 +86,19 @@ func (v *View) odd(out []graph.VertexID, n uint32) []graph.VertexID {
 	return out
 }
 
-// search appends what a block has.
-func (v *View) search(out []Named, n uint32, text string, spec *graph.ScanSpec) []Named {
-	b, rare := v.blocks[n], rarest(text)
-	for at := 0; at < len(b.names); {
-		next := index(b.names[at:], text, rare)
+// search looks for a text among names.
+type search struct {
+	v     *View
+	text  string
+	rare  int
+	kinds graph.KindSet
+}
+
+// within appends what some names of a block have.
+func (s *search) within(out []Named, n uint32, from, to int) []Named {
+	v, b := s.v, s.v.blocks[n]
+	for at := from; at < to; {
+		next := index(b.names[at:to], s.text, s.rare)
 		if next < 0 {
 			break
 		}
@@ -95,7 +107,7 @@ func (v *View) search(out []Named, n uint32, text string, spec *graph.ScanSpec) 
 		low := b.names[b.named[place]+1 : b.named[after]]
 		at = int(b.named[after])
 		_, touched := v.touched[n*blockSize+place]
-		if !touched && !b.apart(place) && indexed(b.kind[place], spec.Kinds) {
+		if !touched && !b.apart(place) && indexed(b.kind[place], s.kinds) {
 			out = append(out, Named{v.ids[n][place], low})
 		}
 	}

@@ -155,7 +155,7 @@ func (p *Part) State() (built bool, touched int) {
 
 // Rows are the rows of a shard, as a read at one timestamp sees them.
 type Rows interface {
-	// Versions passes the vertex of every version of a row with edges, names or what lies over them.
+	// Versions passes the vertex of every version of a row that belongs to one.
 	Versions(ctx context.Context, yield func(id graph.VertexID, version graph.Timestamp)) error
 	// Sees tells whether the read sees a version, and if not, whether no read ever will.
 	Sees(version graph.Timestamp) (seen, never bool)

@@ -55,9 +55,10 @@ func (t *Topology) Open(at graph.Timestamp, sees Sees, rows ReadRows) *View {
 }
 
 func (t *Topology) view(rows ReadRows) *View {
-	v := &View{t: t, ids: t.ids, blocks: t.blocks, classes: t.classes, rows: rows}
-	for _, p := range t.parts {
-		v.own = append(v.own, p.own)
+	v := &View{t: t, ids: t.ids, blocks: t.blocks, classes: t.classes, rows: rows,
+		own: make([][]uint32, len(t.parts))}
+	for i, p := range t.parts {
+		v.own[i] = p.own
 	}
 	return v
 }
@@ -134,15 +135,29 @@ func (l *located) edges() (to []uint32, class []uint16) {
 	return l.to[from:end], l.class[from:end]
 }
 
-// allowed returns which classes a walk follows.
-func (v *View) allowed(spec *graph.ExpandSpec) []bool {
-	out := make([]bool, len(v.classes))
-	for i := range v.classes {
-		c := &v.classes[i]
-		out[i] = (c.out && spec.Out || !c.out && spec.In) && c.confidence >= spec.MinConfidence &&
-			spec.Allows(&graph.HalfEdge{Type: c.typ})
+// filter says which edges are followed.
+type filter struct {
+	out, in    graph.EdgeSet
+	confidence uint8
+}
+
+// filterOf leaves out the types that Cypher made up: blocks have none of them.
+func filterOf(spec *graph.ExpandSpec) filter {
+	f, types := filter{confidence: spec.MinConfidence}, spec.Types
+	if types == 0 && len(spec.Named) == 0 {
+		types = ^types
 	}
-	return out
+	if spec.Out {
+		f.out = types
+	}
+	if spec.In {
+		f.in = types
+	}
+	return f
+}
+
+func (f *filter) allows(c *class) bool {
+	return (c.out && f.out.Has(c.typ) || !c.out && f.in.Has(c.typ)) && c.confidence >= f.confidence
 }
 
 // Expand does what reads of rows do, but for the vertices at the positions in rest, which it leaves
@@ -151,12 +166,12 @@ func (v *View) allowed(spec *graph.ExpandSpec) []bool {
 func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph.Adjacency,
 	rest []int) {
 	at, rest := v.places(ids)
-	allowed := v.allowed(spec)
+	f := filterOf(spec)
 	total := 0
 	for i := range at {
 		_, class := at[i].edges()
 		for _, c := range class {
-			if allowed[c] {
+			if f.allows(&v.classes[c]) {
 				total++
 			}
 		}
@@ -168,13 +183,16 @@ func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph
 	for _, id := range spec.Only {
 		only[id] = struct{}{}
 	}
+	if len(only) > 0 {
+		total = min(total, len(only))
+	}
 	edges := make([]graph.HalfEdge, 0, total)
 	out = make([]graph.Adjacency, len(ids))
 	for i := range at {
 		from := len(edges)
 		to, class := at[i].edges()
 		for j, c := range class {
-			if !allowed[c] {
+			if !f.allows(&v.classes[c]) {
 				continue
 			}
 			other := v.id(to[j])

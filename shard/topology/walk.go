@@ -27,16 +27,16 @@ type reached struct {
 
 // walk is a breadth-first search.
 type walk struct {
-	v       *View
-	q       *graph.Walk
-	ids     []*idBlock // has those of new numbers, too
-	spec    *graph.ExpandSpec
-	allowed []bool
-	seen    *marks
-	found   []reached // in their order; the start comes first
-	level   int       // where the last level begins
-	edges   int64     // looked at and not paid for yet
-	paid    int64     // bytes
+	v      *View
+	q      *graph.Walk
+	ids    []*idBlock // has those of new numbers, too
+	spec   *graph.ExpandSpec
+	filter filter
+	seen   *marks
+	found  []reached // in their order; the start comes first
+	level  int       // where the last level begins
+	edges  int64     // looked at and not paid for yet
+	paid   int64     // bytes
 }
 
 // marks are numbers that a walk has seen.
@@ -65,8 +65,8 @@ func (v *View) walk(q *graph.Walk, from graph.VertexID, spec *graph.ExpandSpec) 
 	if want := len(v.ids) * blockSize / 64; len(m.bits) < want {
 		m.bits = make([]uint64, want)
 	}
-	w := &walk{v: v, q: q, spec: spec, allowed: v.allowed(spec), seen: m}
-	w.found = []reached{{number: w.number(from), before: -1}}
+	w := &walk{v: v, q: q, spec: spec, filter: filterOf(spec), seen: m}
+	w.found = append(make([]reached, 0, 32), reached{number: w.number(from), before: -1})
 	return w
 }
 
@@ -124,11 +124,7 @@ func (w *walk) next(ctx context.Context, until *marks) (met int, err error) {
 func (w *walk) follow(i int, at located, until *marks) (met int) {
 	ends, class := at.edges()
 	for j, c := range class {
-		if !w.allowed[c] {
-			continue
-		}
-		k := &w.v.classes[c]
-		if w.take(i, ends[j], k.typ, k.out, until) {
+		if k := &w.v.classes[c]; w.filter.allows(k) && w.take(i, ends[j], k.typ, k.out, until) {
 			return len(w.found) - 1
 		}
 	}

@@ -3515,9 +3515,11 @@ func (x *FindPathResponse) GetTrailer() *Trailer {
 
 // ExportRequest asks for all of one repository.
 type ExportRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Repo          string                 `protobuf:"bytes,1,opt,name=repo,proto3" json:"repo,omitempty"`
-	Options       *ReadOptions           `protobuf:"bytes,2,opt,name=options,proto3" json:"options,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Repo    string                 `protobuf:"bytes,1,opt,name=repo,proto3" json:"repo,omitempty"`
+	Options *ReadOptions           `protobuf:"bytes,2,opt,name=options,proto3" json:"options,omitempty"`
+	// Only edges of these types, e.g. "CALLS"; empty means any.
+	EdgeTypes     []string `protobuf:"bytes,3,rep,name=edge_types,json=edgeTypes,proto3" json:"edge_types,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3562,6 +3564,13 @@ func (x *ExportRequest) GetRepo() string {
 func (x *ExportRequest) GetOptions() *ReadOptions {
 	if x != nil {
 		return x.Options
+	}
+	return nil
+}
+
+func (x *ExportRequest) GetEdgeTypes() []string {
+	if x != nil {
+		return x.EdgeTypes
 	}
 	return nil
 }
@@ -4418,10 +4427,12 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\x10FindPathResponse\x12\x14\n" +
 	"\x05found\x18\x01 \x01(\bR\x05found\x121\n" +
 	"\x04path\x18\x02 \x01(\v2\x1d.codegraph.query.v1.PathValueR\x04path\x125\n" +
-	"\atrailer\x18\x03 \x01(\v2\x1b.codegraph.query.v1.TrailerR\atrailer\"^\n" +
+	"\atrailer\x18\x03 \x01(\v2\x1b.codegraph.query.v1.TrailerR\atrailer\"}\n" +
 	"\rExportRequest\x12\x12\n" +
 	"\x04repo\x18\x01 \x01(\tR\x04repo\x129\n" +
-	"\aoptions\x18\x02 \x01(\v2\x1f.codegraph.query.v1.ReadOptionsR\aoptions\"\xba\x01\n" +
+	"\aoptions\x18\x02 \x01(\v2\x1f.codegraph.query.v1.ReadOptionsR\aoptions\x12\x1d\n" +
+	"\n" +
+	"edge_types\x18\x03 \x03(\tR\tedgeTypes\"\xba\x01\n" +
 	"\x0eExportResponse\x124\n" +
 	"\x06symbol\x18\x01 \x01(\v2\x1a.codegraph.query.v1.SymbolH\x00R\x06symbol\x12.\n" +
 	"\x04edge\x18\x02 \x01(\v2\x18.codegraph.query.v1.EdgeH\x00R\x04edge\x127\n" +
