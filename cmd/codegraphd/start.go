@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -8,7 +9,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"syscall"
 	"time"
@@ -134,7 +134,9 @@ func (c *command) start(flags map[string]string) error {
 	}
 	opts.Version = version
 	opts.Logger = slog.New(slog.NewJSONHandler(c.stderr, &slog.HandlerOptions{Level: level}))
-	debug.SetMemoryLimit(opts.MemoryLimit)
+	running, end := context.WithCancel(context.Background())
+	defer end()
+	go limitMemory(running, opts.MemoryLimit)
 	useProcs(c.getenv)
 
 	signals := make(chan os.Signal, 2)
