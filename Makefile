@@ -84,6 +84,11 @@ bench-ingest: build ## kubernetes, or REPO=dir, into three nodes and into one, b
 	@go run ./bench compare -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(ORACLE),-oracle '$(ORACLE)', \
 		'$(if $(filter-out .,$(REPO)),$(REPO),$(INPUTS)/kubernetes)')
 
+.PHONY: bench-kernel
+bench-kernel: build ## Debian's Linux kernel into one node, within 6 GiB for both processes
+	@INPUTS='$(INPUTS)' scripts/inputs.sh linux >&2
+	@go run ./bench ingest -nodes 1 -mode insecure -bar-lines 0 -bar-memory-mb 6144 '$(INPUTS)/linux'
+
 .PHONY: bench-inputs
 bench-inputs: build ## figures of ingests of all real sources, in clear text and with TLS
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh >&2; fi
@@ -103,10 +108,10 @@ bench-etcd: build ## writes and strong reads beside etcd's, in one run (needs th
 	@go run ./bench etcd
 
 .PHONY: bench-query
-bench-query: build ## questions about calls in kubernetes, or in REPO=dir, beside PostgreSQL and Kuzu
+bench-query: build ## questions about calls in kubernetes, or in REPO=dir, beside PostgreSQL and Kuzu: NODES=6 SHARDS=9 MEMORY=4GiB
 	@INPUTS='$(INPUTS)' scripts/peers.sh kuzu postgres >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' \
+	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(MEMORY),-memory '$(MEMORY)') \
 		$(if $(SHARDS),-shards '$(SHARDS)') $(or $(filter-out .,$(REPO)),'$(INPUTS)/kubernetes')
 
 .PHONY: tck-check

@@ -23,6 +23,8 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 	shards := flags.Int("shards", 16, "shards")
 	addresses := flags.String("addresses", "", "nodes that run already, in clear text")
 	repos := flags.String("repos", "", "what the nodes of -addresses have")
+	memory := flags.String("memory", "2GiB", "limit of each node")
+	flags.Int64Var(&b.Edges, "edges", 0, "how many edges the nodes of -addresses have")
 	flags.StringVar(&b.Peers, "peers", ".inputs/peers", "directory of scripts/peers.sh")
 	flags.Float64Var(&b.Seconds, "seconds", 3, "of a measurement, at least")
 	flags.StringVar(&b.Only, "only", "", "this question only; no bar holds then")
@@ -36,7 +38,7 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 		return 0, errors.New("bench query takes directories")
 	}
 	c, err := startCluster(ctx, *bin, localcluster.Options{Nodes: *nodes, Name: "bench",
-		Insecure: true, Args: []string{"--shards", fmt.Sprint(*shards)}})
+		Insecure: true, Args: []string{"--shards", fmt.Sprint(*shards), "--memory-limit", *memory}})
 	if err != nil {
 		return 0, err
 	}
@@ -52,7 +54,7 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 			return 0, err
 		}
 		fmt.Fprintf(b.Log, "bench: %s: %d vertices, %d edges\n", in.name, got.Vertices, got.Edges)
-		b.Repos = append(b.Repos, in.name)
+		b.Repos, b.Edges = append(b.Repos, in.name), b.Edges+got.Edges
 	}
 	return b.Run(ctx)
 }

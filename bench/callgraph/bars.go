@@ -58,3 +58,20 @@ func judge(cells []cell) []string {
 	}
 	return missed
 }
+
+// judgeLarge is judge for ten million edges and more: ahead of both peers up to depth 3.
+func judgeLarge(cells []cell) []string {
+	missed := []string{}
+	var own float64 // ours comes before the peers'
+	for _, c := range cells {
+		switch {
+		case c.Clients != 1 || c.Question != drive.Callers && c.Question != drive.Depth3:
+		case c.System == ours:
+			own = c.P95
+		case own >= c.P95:
+			missed = append(missed, fmt.Sprintf("%s: p95 %.2f ms, %s has %.2f", c.Question, own,
+				c.System, c.P95))
+		}
+	}
+	return missed
+}

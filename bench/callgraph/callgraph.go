@@ -18,11 +18,19 @@ type Bench struct {
 	Out, Log  io.Writer
 	Addresses []string // of the nodes, in clear text
 	Repos     []string
+	Edges     int64   // of all types that these have
 	Peers     string  // directory of scripts/peers.sh
 	Seconds   float64 // of a measurement, at least
 	Only      string  // one question; empty: all
 	Alone     bool    // without the peers, for a quick look: nothing is compared, no bar holds
 }
+
+// large tells whether the graph is one with bars of its own.
+func (b *Bench) large() bool { return b.Edges >= 10_000_000 }
+
+// apart tells whether nodes lack replicas of some shards, so that hops cross the network. No bar
+// holds then.
+func (b *Bench) apart() bool { return len(b.Addresses) > 3 }
 
 // asked are the questions; the first two have no counterpart in other databases.
 var asked = []string{drive.Empty, drive.Strong, drive.ByKey, drive.Callers, drive.Depth3,
@@ -62,6 +70,11 @@ func (b *Bench) Run(ctx context.Context) (missed int, err error) {
 	questions := slices.DeleteFunc(slices.Clone(asked), func(q string) bool {
 		return b.Only != "" && q != b.Only && q != drive.Empty
 	})
+	for _, addr := range b.Addresses {
+		if err := b.warm(ctx, addr, dir, questions); err != nil {
+			return 0, err
+		}
+	}
 	for _, q := range questions {
 		if err := b.compare(q, all); err != nil {
 			return 0, err
@@ -96,7 +109,11 @@ func (b *Bench) export(ctx context.Context, dir string) (g *callGraph, err error
 			return nil, err
 		}
 	}
-	in, err := g.inputs()
+	n := usual
+	if b.large() {
+		n = few
+	}
+	in, err := g.inputs(n)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +178,11 @@ func (b *Bench) report(g *callGraph, cells []cell) (int, error) {
 			c.System, c.P50, c.P95, c.P99, c.Rate, c.Each)
 	}
 	missed := []string{}
-	if !b.Alone && b.Only == "" {
+	switch {
+	case b.Alone || b.Only != "" || b.apart():
+	case b.large():
+		missed = judgeLarge(cells)
+	default:
 		missed = judge(cells)
 	}
 	line, err := json.Marshal(map[string]any{"vertices": len(g.keys), "calls": len(g.calls),

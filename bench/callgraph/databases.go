@@ -163,7 +163,7 @@ func startPostgres(ctx context.Context, log io.Writer, dir, addr string) (func()
 	stop := func() error { return errors.Join(cmd.Process.Signal(syscall.SIGINT), cmd.Wait()) }
 	for tries := 0; ; tries++ {
 		out, err := exec.CommandContext(ctx, filepath.Join(pgPrograms, "pg_isready"), "-h", host,
-			"-p", port).CombinedOutput()
+			"-p", port, "-U", "postgres").CombinedOutput()
 		if err == nil {
 			return stop, nil
 		}

@@ -18,12 +18,21 @@ import (
 )
 
 const (
-	starts = 300 // vertices that questions begin at
-	paths  = 200 // pairs of vertices
-	steps  = 8   // calls that lead from one to the other, at most
-	apart  = 5   // one pair in so many is drawn without a way between them
-	seed   = 5
+	steps = 8 // calls that lead from one to the other, at most
+	apart = 5 // one pair in so many is drawn without a way between them
+	seed  = 5
 )
+
+// sizes say how much is drawn.
+type sizes struct {
+	starts int // vertices that questions begin at
+	far    int // of these, for walks of any depth
+	paths  int // pairs of vertices
+	names  int // that are searched for
+}
+
+// In a large graph some answers take the peers seconds each.
+var usual, few = sizes{300, 300, 200, 300}, sizes{100, 10, 10, 10}
 
 // callGraph is what one repository's vertices call, as the nodes export it.
 type callGraph struct {
@@ -31,19 +40,20 @@ type callGraph struct {
 	names []string
 	calls [][2]int32 // from, to; each once
 	of    map[string]int32
-	first int32 // number of the first vertex of the repository that is being read
 }
 
 // add exports a repository. Calls of what it does not define are left out: no question leads there.
 func (g *callGraph) add(ctx context.Context, c *codegraph.Client, repo string) error {
-	for m, err := range c.Export(ctx, &queryv1.ExportRequest{Repo: repo}) {
+	req := &queryv1.ExportRequest{Repo: repo, EdgeTypes: []string{"CALLS"}}
+	for m, err := range c.Export(ctx, req) {
 		if err != nil {
 			return fmt.Errorf("export %s: %w", repo, err)
 		}
 		if s := m.GetSymbol(); s != nil {
 			if _, had := g.of[s.GetId()]; !had {
-				g.of[s.GetId()] = int32(len(g.keys))
-				g.keys, g.names = append(g.keys, s.GetKey()), append(g.names, s.GetName())
+				g.of[strings.Clone(s.GetId())] = int32(len(g.keys))
+				g.keys = append(g.keys, strings.Clone(s.GetKey()))
+				g.names = append(g.names, strings.Clone(s.GetName()))
 			}
 		}
 		if e := m.GetEdge(); e.GetType() == "CALLS" {
@@ -62,8 +72,8 @@ func (g *callGraph) vertex(i int32) drive.Vertex {
 
 // inputs draws what is asked about, the same from the same graph: vertices by the calls that lead
 // to them, so that what is called often is asked about often.
-func (g *callGraph) inputs() (*drive.Inputs, error) {
-	if len(g.calls) < 10*starts {
+func (g *callGraph) inputs(n sizes) (*drive.Inputs, error) {
+	if len(g.calls) < 10*n.starts {
 		return nil, fmt.Errorf("%d calls are too few to draw from", len(g.calls))
 	}
 	next := make(map[int32][]int32, len(g.keys))
@@ -71,24 +81,24 @@ func (g *callGraph) inputs() (*drive.Inputs, error) {
 		next[c[0]] = append(next[c[0]], c[1])
 	}
 	r := rand.New(rand.NewPCG(seed, seed))
-	in := &drive.Inputs{}
+	in := &drive.Inputs{Far: n.far}
 	drawn, words := map[int32]bool{}, map[string]bool{}
-	for tries := 0; len(in.Starts) < starts || len(in.Prefixes) < starts; tries++ {
-		if tries > 100*starts {
+	for tries := 0; len(in.Starts) < n.starts || len(in.Prefixes) < n.names; tries++ {
+		if tries > 1000*n.starts {
 			return nil, errors.New("the graph has too few names to draw from")
 		}
 		v := g.calls[r.IntN(len(g.calls))][1]
-		if !drawn[v] && len(in.Starts) < starts {
+		if !drawn[v] && len(in.Starts) < n.starts {
 			drawn[v] = true
 			in.Starts = append(in.Starts, g.vertex(v))
 		}
 		prefix, part := searched(g.names[v])
-		if part != "" && !words[prefix] && !words[part] && len(in.Prefixes) < starts {
+		if part != "" && !words[prefix] && !words[part] && len(in.Prefixes) < n.names {
 			words[prefix], words[part] = true, true
 			in.Prefixes, in.Substrings = append(in.Prefixes, prefix), append(in.Substrings, part)
 		}
 	}
-	for len(in.Pairs) < paths {
+	for len(in.Pairs) < n.paths {
 		from := g.calls[r.IntN(len(g.calls))][0]
 		to := from
 		for range 1 + r.IntN(steps) {

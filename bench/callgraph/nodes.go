@@ -84,7 +84,7 @@ func (a *asker) ask(ctx context.Context, _ int, question string, i int) (drive.A
 	return a.cypher(ctx, question, i)
 }
 
-func (a *asker) cypher(ctx context.Context, question string, i int) (drive.Answer, error) {
+func (a *asker) request(question string, i int) *queryv1.ExecuteRequest {
 	text := func(s string) *queryv1.Value {
 		return &queryv1.Value{Kind: &queryv1.Value_StringValue{StringValue: s}}
 	}
@@ -95,7 +95,11 @@ func (a *asker) cypher(ctx context.Context, question string, i int) (drive.Answe
 	} else {
 		req.Parameters["key"] = text(a.in.Starts[i].Key)
 	}
-	res, err := a.client.QueryAll(ctx, req)
+	return req
+}
+
+func (a *asker) cypher(ctx context.Context, question string, i int) (drive.Answer, error) {
+	res, err := a.client.QueryAll(ctx, a.request(question, i))
 	switch {
 	case err != nil:
 		return drive.Answer{}, err

@@ -44,6 +44,7 @@ type Vertex struct {
 // Inputs are what questions are asked about.
 type Inputs struct {
 	Starts     []Vertex    `json:"starts"`
+	Far        int         `json:"far"` // so many of them for AnyDepth
 	Pairs      [][2]Vertex `json:"pairs"`
 	Prefixes   []string    `json:"prefixes"` // in lower case, like names that are searched
 	Substrings []string    `json:"substrings"`
@@ -52,6 +53,8 @@ type Inputs struct {
 // Len returns how many inputs there are for a question.
 func (in *Inputs) Len(question string) int {
 	switch question {
+	case AnyDepth:
+		return in.Far
 	case Path:
 		return len(in.Pairs)
 	case Prefix:

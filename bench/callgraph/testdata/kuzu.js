@@ -28,6 +28,7 @@ const queries = {
 function parameters(question, inputs) {
   switch (question) {
     case 'shortest path': return inputs.pairs.map(([a, b]) => ({ a: a.id, b: b.id }))
+    case 'callers, any depth': return inputs.starts.slice(0, inputs.far).map(v => ({ id: v.id }))
     case 'name prefix': return inputs.prefixes.map(text => ({ text }))
     case 'name substring': return inputs.substrings.map(text => ({ text }))
   }
