@@ -20,9 +20,9 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
-build: ## build bin/codegraphd and bin/cgctl
+build: ## build bin/codegraphd and bin/cgctl; TAGS=full takes all languages
 	@mkdir -p bin
-	go build -tags grpcnotrace -ldflags '$(LDFLAGS)' -o bin/ ./cmd/codegraphd ./cmd/cgctl
+	go build -tags 'grpcnotrace $(TAGS)' -ldflags '$(LDFLAGS)' -o bin/ ./cmd/codegraphd ./cmd/cgctl
 
 .PHONY: quickstart
 quickstart: ## three nodes, this repository (or REPO=path), five questions; leaves the cluster running
