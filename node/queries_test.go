@@ -93,6 +93,7 @@ func TestQueries(t *testing.T) {
 		{"pages", testPages},
 		{"list and kill", testKill},
 		{"memory", testMemory},
+		{"conversations", testConversations},
 		{"node dies", testResume},
 	} {
 		t.Run(c.name, func(t *testing.T) {
