@@ -27,6 +27,7 @@ type Project struct {
 	units    []lang.Unit
 	paths    []lang.PathMap
 	includes []string // directories that compile commands search for headers
+	defines  []string // NAME or NAME=VALUE, by most of them
 	indexes  indexes
 	defects  []Defect // manifests that could not be read
 	maxBytes int64

@@ -15,7 +15,8 @@ type compileCommand struct {
 	Arguments []string `json:"arguments"`
 }
 
-// compileCommands takes the directories that are searched for headers, in their order.
+// compileCommands takes the directories that are searched for headers, in their order, and the
+// macros that most commands define.
 func (p *Project) compileCommands(file string) {
 	data, skip := p.read(file)
 	if skip != "" {
@@ -25,12 +26,21 @@ func (p *Project) compileCommands(file string) {
 	if json.Unmarshal(data, &all) != nil {
 		return
 	}
+	defined := map[string]int{}
 	for _, c := range all {
 		args := c.Arguments
 		if len(args) == 0 {
 			args = strings.Fields(c.Command)
 		}
 		for i, a := range args {
+			if macro, ok := strings.CutPrefix(a, "-D"); ok {
+				if macro == "" && i+1 < len(args) {
+					macro = args[i+1]
+				}
+				if defined[macro]++; defined[macro] == len(all)/2+1 {
+					p.defines = append(p.defines, macro)
+				}
+			}
 			for _, flag := range []string{"-I", "-isystem", "-iquote"} {
 				dir, ok := strings.CutPrefix(a, flag)
 				if !ok {

@@ -56,12 +56,30 @@ func (p *Project) read(rel string) (data []byte, skip string) {
 	switch {
 	case skip != "":
 		return nil, skip
-	case !utf8.Valid(data):
+	case !utf8.Valid(data) && !mend(data):
 		return nil, SkipNotUTF8
 	case isMinified(rel, data):
 		return nil, SkipMinified
 	}
 	return data, ""
+}
+
+// substitute is ASCII's character for one that could not be read.
+const substitute = 0x1a
+
+// mend replaces stray bytes that are no UTF-8, such as a name in Latin-1 in a comment, and leaves
+// all places where they are. False if there are so many that the text is in another encoding.
+func mend(data []byte) bool {
+	left := len(data) / 200
+	for i := 0; i < len(data) && left >= 0; {
+		r, size := utf8.DecodeRune(data[i:])
+		if r == utf8.RuneError && size == 1 {
+			data[i] = substitute
+			left--
+		}
+		i += size
+	}
+	return left >= 0
 }
 
 // sniff says by its first bytes why a file that no language reads is no text, "" if it is one.

@@ -80,7 +80,7 @@ func newRunner(p *Project, opts Options, sink Sink) *runner {
 		r.opts.Trees = newTrees(r.contents)
 	}
 	base := lang.Base{Repo: opts.Repo, Root: baseOf(filepath.ToSlash(p.Root)), Units: r.units(),
-		Paths: p.paths, Includes: p.includes, DropReceivers: opts.DropReceivers}
+		Paths: p.paths, Includes: p.includes, Defines: p.defines, DropReceivers: opts.DropReceivers}
 	r.analyzers = analyzers(base)
 	if opts.Remember && len(p.indexes.documents) == 0 {
 		r.track = newTracker(r, base)
@@ -247,7 +247,7 @@ func (r *runner) scanFile(ctx context.Context, p *lang.Parser, i int) error {
 	case err != nil:
 		s.skip = r.reason(i, err)
 	default:
-		s.partial = partial(res)
+		s.partial = partial(res, data)
 	}
 	r.ledger.step(s.lines)
 	if s.skip != "" {
@@ -266,12 +266,14 @@ func stateOf(path string, data []byte) fileState {
 }
 
 // partial says what of a file is not understood.
-func partial(res lang.Result) string {
+func partial(res lang.Result, data []byte) string {
 	switch {
 	case res.TooDeep:
 		return "nested too deeply"
 	case res.ErrorLine > 0:
 		return fmt.Sprintf("syntax error in line %d", res.ErrorLine)
+	case bytes.IndexByte(data, substitute) >= 0:
+		return "some bytes are no text in UTF-8"
 	}
 	return ""
 }

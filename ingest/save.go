@@ -232,7 +232,7 @@ func (m *Memory) edited(ctx context.Context, path string, of int) (*edit, error)
 		return res, err
 	})
 	if err == nil {
-		r.states[i].kept, r.states[i].partial = true, partial(e.fresh.Result)
+		r.states[i].kept, r.states[i].partial = true, partial(e.fresh.Result, data)
 		e.next = m.remember(e)
 	}
 	if err != nil || !m.quiet(m.files[at], e.next, of) {

@@ -76,6 +76,9 @@ func (x *expander) named(name string, at uint32) *macro {
 		switch {
 		case m.file == x.f || !x.seen.sees(m.file):
 		case !m.Off && !m.Undone && since == 0 && x.seen.takes(m.file):
+			if x.f.off.Has(at) && x.standsIn(m) {
+				return nil
+			}
 			return m
 		case elsewhere == nil || elsewhere.Off && !m.Off:
 			elsewhere = m
@@ -85,6 +88,13 @@ func (x *expander) named(name string, at uint32) *macro {
 		return nil
 	}
 	return elsewhere
+}
+
+// standsIn tells whether a macro takes the place of a function that only other platforms have. Code
+// for these is more likely to mean the function.
+func (x *expander) standsIn(m *macro) bool {
+	e := x.a.names.find(m.key())
+	return m.Takes && e != nil && e.kind == isFunction && e.has(isOff) && !e.has(isStatic)
 }
 
 // redefined returns what a file that is included behind a macro of this one makes of it.

@@ -372,7 +372,7 @@ func (r *resolver) binary(i int) *typ {
 			r.literal(c, left)
 			continue
 		}
-		x := r.expr(c)
+		x := r.operand(c)
 		if sign == 0 {
 			left = x
 			continue

@@ -155,8 +155,8 @@ func (r *resolver) pick(scope *entity, name string, w want) *entity {
 		if n < 0 {
 			continue
 		}
-		if !e.has(isOff) {
-			n += inside // before what only other platforms have
+		if !e.has(isOff) || e.file == r.f && r.fn != nil && r.fn.has(isOff) {
+			n += inside // before what only other platforms have, unless who asks is of theirs
 		}
 		switch {
 		case best == nil || n > most,

@@ -12,7 +12,8 @@ import (
 // New returns the analyzer for C and C++.
 func New(base lang.Base) lang.Analyzer {
 	return &analyzer{base: base, root: rootKey(base.Repo), byIndex: map[int]*file{},
-		names: newIndex[*entity](), macros: newIndex[*macro](), opened: map[*entity][]*entity{}}
+		names: newIndex[*entity](), macros: newIndex[*macro](), opened: map[*entity][]*entity{},
+		given: givenMacros(base.Defines)}
 }
 
 // Link implements lang.Analyzer.

@@ -66,7 +66,11 @@ func (r *resolver) expand(m *macro, s site) {
 			r.made(name, s)
 		case a.name.Param() > 0: // it is called where it is written
 		case a.role != syntax.Ends || !m.Takes && s.list != 0:
-			if e := r.outward(r.scope, name, values); e != nil && e.kind == isFunction {
+			e := r.outward(r.scope, name, anything)
+			if e != nil && e.kind == isClass {
+				e = r.pick(e, e.name, values) // its constructor
+			}
+			if e != nil && e.kind == isFunction {
 				r.callAny(e, s.name)
 			}
 		}
@@ -122,7 +126,7 @@ func (r *resolver) macroCall(m *macro, s site) {
 			})
 		}
 		switch {
-		case !e.keeps(n), does(syntax.Defines):
+		case !e.keeps(n), s.whole != 0 && does(syntax.Defines):
 		case r.t.Kind(c) == lang.KIdentifier && does(syntax.Calls):
 			if v := r.name(c); v.macro != nil {
 				r.use(v, c)

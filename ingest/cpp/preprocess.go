@@ -1,8 +1,11 @@
 package cpp
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/ingest/cpp/syntax"
 )
@@ -133,10 +136,21 @@ func (j *judgement) defined(name string) (int64, bool) {
 			found = m
 		}
 	}
-	if found == nil {
-		return 0, false
+	if found != nil {
+		return int64(found.Value), true
 	}
-	return int64(found.Value), true
+	value, ok := j.a.given[name]
+	return value, ok && !own
+}
+
+// givenMacros returns the values of macros that the compiler is given as NAME or NAME=VALUE.
+func givenMacros(defines []string) map[string]int64 {
+	out := map[string]int64{}
+	for _, d := range defines {
+		name, value, _ := strings.Cut(d, "=")
+		out[name], _ = strconv.ParseInt(cmp.Or(value, "1"), 0, 64) // what is no number counts as 0
+	}
+	return out
 }
 
 // makeFunctions declares the functions that macros define: SYSCALL_DEFINE1(close, ...) { ... }.
@@ -151,12 +165,12 @@ func (a *analyzer) makeFunctions(f *file, seen *visible) {
 			x = newExpander(a, f, seen, f.macros)
 		}
 		for _, act := range x.acts(x.named(use.name, use.at), use.args, use.at) {
-			if act.role < syntax.Defines {
+			if act.role < syntax.Defines || act.role&syntax.Head != 0 && !use.body {
 				continue
 			}
 			d := declaration{name: string(act.name), kind: isFunction, at: use.at,
 				traits: hasBody | isC, typ: madeType}
-			if act.role == syntax.DefinesStatic {
+			if act.role&syntax.Static != 0 {
 				d.traits |= isStatic
 			}
 			if f.off.Has(use.at) {

@@ -121,7 +121,7 @@ func (s *scanner) between(i int) {
 		s.seer.met(s.outer, i, s.doc)
 	} else if name, list := macroUse(s.t, i); name != 0 && (list == 0 || s.outer == 0) {
 		s.file.marks = append(s.file.marks, mark{s.sharer.text(s.t.Text(name)), s.t.Start(name),
-			len(s.file.decls), wordsOf(s.t, list)})
+			len(s.file.decls), wordsOf(s.t, list), s.t.Child(i, lang.FBody) != 0})
 	}
 }
 

@@ -16,11 +16,11 @@ type sharer struct {
 
 // typeKey is what tells types of one file apart that have no template arguments.
 type typeKey struct {
-	name            string
-	fn              *typ
-	own, outer      int32
-	ptr             int8
-	basic, ref, con bool
+	name                   string
+	fn                     *typ
+	own, outer             int32
+	ptr                    int8
+	basic, ref, moves, con bool
 }
 
 const mostTexts = 1 << 16 // names that a sharer remembers
@@ -80,7 +80,7 @@ func (x *sharer) typ(t *typ) *typ {
 		x.all(t.args)
 		return t
 	}
-	k := typeKey{t.name, t.fn, t.own, t.outer, t.ptr, t.basic, t.ref, t.con}
+	k := typeKey{t.name, t.fn, t.own, t.outer, t.ptr, t.basic, t.ref, t.moves, t.con}
 	if known := x.types[k]; known != nil {
 		return known
 	}

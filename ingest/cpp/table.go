@@ -99,6 +99,7 @@ type mark struct {
 	at     uint32
 	before int // declarations in front of it
 	args   []syntax.Pattern
+	body   bool // follows
 }
 
 // made is a function that a macro defines.
@@ -152,6 +153,7 @@ type analyzer struct {
 	files    []*file // by path
 	names    index[*entity]
 	macros   index[*macro]
+	given    map[string]int64 // macros that compile commands define
 	includes searcher
 	opened   map[*entity][]*entity // namespaces whose names another one has, too
 }

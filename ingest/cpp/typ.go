@@ -19,6 +19,7 @@ type typ struct {
 	ptr   int8 // pointers and arrays
 	basic bool // the name is a keyword
 	ref   bool
+	moves bool // the reference is &&; the value of an operand may be moved from
 	con   bool // const
 	inner bool // args belong to what qualifies the name: std::map<K, V>::iterator
 }
@@ -92,7 +93,7 @@ func (r *typeReader) of(i, d int) *typ {
 		case lang.KTokStar:
 			x.ptr++
 		case lang.KTokReference:
-			x.ref = true
+			x.ref, x.moves = true, len(r.t.Bytes(c)) == len("&&")
 		case lang.KFunctionType:
 			x = &typ{fn: r.keep(x)}
 		case lang.KParameterDeclaration:
@@ -202,6 +203,9 @@ func (x *typ) write(b *strings.Builder) {
 	}
 	b.WriteString(strings.Repeat("*", int(x.ptr)))
 	if x.ref {
+		b.WriteByte('&')
+	}
+	if x.moves {
 		b.WriteByte('&')
 	}
 }

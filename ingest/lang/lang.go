@@ -47,6 +47,7 @@ type Base struct {
 	Units    []Unit // deepest directory first, then by name
 	Paths    []PathMap
 	Includes []string // directories that compile commands search for headers
+	Defines  []string // macros that most of them define: NAME or NAME=VALUE
 	// DropReceivers plants a mistake: the type of what a method is called on is forgotten.
 	DropReceivers bool
 }

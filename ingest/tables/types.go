@@ -428,6 +428,7 @@ func (a *analyzer) signature(d *def) string {
 	if d.in >= 0 {
 		if o := d.f.defs[d.in]; o.adds {
 			o.rule.bases.All(t, o.stub, func(i int) { b.WriteString(t.Text(i) + " ") })
+			b.WriteString(o.name) // for A, for &A
 		}
 	}
 	for c := range t.Kids(d.rule.args.In(t, d.stub)) {

@@ -24,7 +24,7 @@ type group struct {
 }
 
 // chooser decides what of an #if is read: all of its branches where each is a sequence of whole
-// declarations or statements, else the one that the reference platform takes.
+// declarations or statements, else the one that the reference platform takes, else the first.
 type chooser struct {
 	l          *lexer
 	cpp        bool
@@ -158,6 +158,9 @@ func (c *chooser) close() {
 	for _, b := range g.branches {
 		all = all && (b.dead || c.l.whole(b))
 	}
+	if b := &g.branches[0]; !g.taken && len(c.open) < deepest { // no other one stands in its way
+		_, b.first = c.l.balanced(*b)
+	}
 	for _, b := range g.branches {
 		if b.dead || !all && !b.first {
 			c.l.leaveOut(b.from, b.to)
@@ -191,8 +194,16 @@ func (l *lexer) whole(b branch) bool {
 	default:
 		return false
 	}
+	last, ok := l.balanced(b)
+	return ok &&
+		(last.op == ';' || last.op == '}' || last.op == ',' || last.op == ':' ||
+			l.shouts(last))
+}
+
+// balanced tells whether a branch closes the brackets that it opens, and returns its last token.
+func (l *lexer) balanced(b branch) (last token, ok bool) {
 	braces, others := 0, 0
-	last := token{op: ';'}
+	last = token{op: ';'}
 	for _, t := range l.tokens[b.from:b.to] {
 		if t.off {
 			continue
@@ -208,13 +219,11 @@ func (l *lexer) whole(b branch) bool {
 			others--
 		}
 		if braces < 0 || others < 0 {
-			return false
+			return last, false
 		}
 		last = t
 	}
-	return braces == 0 && others == 0 &&
-		(last.op == ';' || last.op == '}' || last.op == ',' || last.op == ':' ||
-			l.shouts(last))
+	return last, braces == 0 && others == 0
 }
 
 // shouts tells whether a token is a word in capitals at the beginning of its line, like END_TEST.

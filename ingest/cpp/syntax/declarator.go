@@ -127,6 +127,9 @@ func (p *parser) typeName(d *declaring) bool {
 		switch {
 		case r.n > 1 && p.t[r.end+1].op == '(' && p.attribute(r.at[r.n-1]): // T f OF((int a))
 			types = r.n - 2
+		case r.n > 2 && p.attribute(r.at[r.n-1]) && !p.attribute(r.at[r.n-2]) &&
+			!p.attribute(r.at[r.n-3]) && d.class != "": // T x GUARDED_BY(mu)
+			types = r.n - 2
 		case r.n > 1 && p.renames(r.at[r.n-1]) && p.t[r.end].start == p.t[r.end-1].end:
 		case p.wraps(r.end) && (r.n > 1 || !p.attribute(r.at[0]) || p.star(r.end+1) > 0):
 			types = r.n

@@ -76,8 +76,10 @@ const (
 	Ends          // nothing follows: what calls the macro calls it
 	Announces
 	Calls
-	Defines // a function, whose body may follow the macro
-	DefinesStatic
+	Defines // a function; it is a bit, which these may be added to:
+
+	Static Role = 1 << 3
+	Head   Role = 1 << 4 // only if a body follows the macro
 )
 
 // Use is a name in the body of a macro.
@@ -233,6 +235,8 @@ func (r *bodyReader) role(first, last int) Role {
 	switch {
 	case last+1 == len(r.t):
 		return Ends
+	case last+2 == len(r.t) && first > 0 && r.piece(first).Param() > 0 && r.piece(last+1).Param() > 0:
+		return r.defines() | Head // type name parameters
 	case r.op(last+1) != '(':
 		return Mentions
 	}
@@ -246,15 +250,22 @@ func (r *bodyReader) role(first, last int) Role {
 	}
 	behind := r.behind(last + 1)
 	typed := builtin || r.braces == 0 && (r.static || typ == first-1) // else a * f(b)
-	switch head := r.braces == 0 && (r.op(behind) == '{' || typed && behind == len(r.t)); {
-	case head && r.static:
-		return DefinesStatic
-	case head:
-		return Defines
+	switch {
+	case r.braces == 0 && r.op(behind) == '{':
+		return r.defines()
+	case r.braces == 0 && typed && behind == len(r.t):
+		return r.defines() | Head
 	case typed:
 		return Announces
 	}
 	return Calls
+}
+
+func (r *bodyReader) defines() Role {
+	if r.static {
+		return Defines | Static
+	}
+	return Defines
 }
 
 // behind returns the token behind the parenthesis that closes one.

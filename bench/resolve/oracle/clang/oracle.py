@@ -57,7 +57,8 @@ def main():
     dirs += {d.rsplit("/include/", 1)[0] + "/include" for d in dirs if "/include/" in d[len(root):]}
     dirs.sort(key=lambda d: (d.count("/"), d))
     # behind the system's, for trees carry replacements of those for other platforms
-    search = ["-idirafter" + d for d in [root] + dirs]
+    search = ["-idirafter" + d for d in [root] + dirs if d != root + "/include"]
+    search.append("-I" + root + "/include")  # before a copy of the library that is installed
     flags = commands(root)
     index, facts, failed = Index.create(), tree.Facts(root), []
     for path in sources:

@@ -12,7 +12,7 @@ language=${LANGUAGE:-$(basename "$cache")}
 case ${SET:-}/$language in
 /c) sources=(zlib lua5.4 lz4) ;;
 /cpp) sources=(tinyxml2 leveldb re2) ;;
-other/c) sources=(libzstd cjson expat) ;;
+other/c) sources=(libzstd cjson expat libyaml jansson) ;;
 other/cpp) sources=(yaml-cpp libjsoncpp double-conversion) ;;
 *) read -ra sources <<<"$SET" ;;
 esac

@@ -1,6 +1,7 @@
 """Gathers what the syntax trees of several translation units say of the files of one directory."""
 
 import ctypes
+import functools
 import json
 import os
 
@@ -141,8 +142,9 @@ class Facts:
         else:
             self.told.setdefault(usr, (place, name, kind))
 
-    def visit(self, c, inside):
-        """Goes through a cursor. inside is the function that it stands in."""
+    def visit(self, c, inside, made=None):
+        """Goes through a cursor. inside is the function that it stands in; made names what is
+        constructed, if c only wraps that, as for the temporaries among its arguments."""
         kind = kinds.DEFINED.get(c.kind)
         if kind:
             place = self.place(c.location)
@@ -154,14 +156,24 @@ class Facts:
         before = None  # the last name of a type or member: what a constructor is called by
         for x in c.get_children():
             k = x.kind
+            if k in (K.CALL_EXPR, K.UNEXPOSED_EXPR) and before is not None and self.constructs(c):
+                made = before
             if k == K.CALL_EXPR:
-                self.call(x, before if self.constructs(c) else None)
+                self.call(x, made)
             elif k in kinds.NAMES:
-                before = x
+                before = self.outermost(before, x)
                 self.use(x)
             elif k in (K.DECL_REF_EXPR, K.MEMBER_REF_EXPR):
                 self.use(x)
-            self.visit(x, inside)
+            self.visit(x, inside, made if k == K.UNEXPOSED_EXPR else None)
+
+    def outermost(self, name, then):
+        """Which of two names in a row names a type: B in A::B, but A in A<B>."""
+        a, b = name and self.place(name.location), self.place(then.location)
+        if not a or not b or a[0] != b[0]:
+            return then
+        between = self.source(a[0])[a[1]:b[1]]
+        return name if between.count(b"<") > between.count(b">") and b"(" not in between else then
 
     def constructs(self, c):
         """Whether a constructor is called by the type or member that stands in c: T x(1), T(1), new T,
@@ -216,7 +228,8 @@ class Facts:
         are none that somebody wrote."""
         to = c.referenced
         if to is not None and kinds.pattern(to).kind == K.CONSTRUCTOR:
-            named = next((x for x in c.get_children() if x.kind in kinds.NAMES), before)
+            own = [x for x in c.get_children() if x.kind in kinds.NAMES]
+            named = functools.reduce(self.outermost, own) if own else before
             place = named and self.place(named.location)
             if place:
                 self.refer("call", place, to)
