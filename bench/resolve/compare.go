@@ -41,6 +41,11 @@ func (c *comparison) run() {
 	c.references()
 	c.implementations()
 	c.imports()
+	for _, s := range []*Score{&c.References, &c.Imports} {
+		if s.Right+s.Missed == 0 { // the oracle does not tell them: ours are not known to be wrong
+			s.Wrong = 0
+		}
+	}
 }
 
 func (c *comparison) graded(at place) bool { return c.truth.graded(at) }

@@ -2,6 +2,7 @@ package cpp
 
 import (
 	"slices"
+	"sort"
 
 	"github.com/codegraphdb/codegraph/ingest/cpp/syntax"
 )
@@ -31,7 +32,12 @@ type act struct {
 	role syntax.Role
 }
 
-const mostActs = 100 // of one macro
+// Bounds for files that nobody would write.
+const (
+	mostActs     = 100     // of one macro
+	mostBranches = 64      // that define a name, one behind the other
+	mostMade     = 1 << 14 // functions that macros define in one file
+)
 
 // opaque is the effect of what is no macro, or one that is being expanded.
 var opaque = &effect{code: 1<<32 - 1}
@@ -63,9 +69,11 @@ func (x *expander) named(name string, at uint32) *macro {
 		since = x.undefined[name][n-1]
 	}
 	var elsewhere *macro // on other platforms
-	for _, m := range slices.Backward(x.own[name]) {
+	own := x.own[name]
+	before := sort.Search(len(own), func(i int) bool { return own[i].At > at })
+	for _, m := range slices.Backward(own[max(before-mostBranches, 0):before]) {
 		switch {
-		case m.At > at || m.At < since:
+		case m.At < since:
 		case !m.Off:
 			return x.redefined(m)
 		default:

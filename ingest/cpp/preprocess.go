@@ -157,7 +157,7 @@ func givenMacros(defines []string) map[string]int64 {
 func (a *analyzer) makeFunctions(f *file, seen *visible) {
 	var x *expander
 	for _, use := range f.marks {
-		if len(use.args) == 0 {
+		if len(use.args) == 0 || len(f.made) >= mostMade {
 			continue
 		}
 		if x == nil {

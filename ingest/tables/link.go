@@ -215,15 +215,11 @@ func (a *analyzer) name(d *def) {
 	}
 	kind := map[space]graph.DescriptorKind{ofType: graph.TypeDesc, ofCall: graph.MethodDesc,
 		ofValue: graph.TermDesc}[d.ent.space]
-	name := d.name
-	if d.kind == graph.TypeAlias && d.in >= 0 && d.f.defs[d.in].adds { // each impl has its Output
-		own := slices.DeleteFunc(slices.Clone(d.ent.defs), func(o *def) bool { return o.f != d.f })
-		if n := slices.Index(own, d); n > 0 {
-			name += "+" + strconv.Itoa(n)
-		}
+	own := graph.Descriptor{Kind: kind, Name: d.name, Disambiguator: a.overload(d)}
+	if kind == graph.TypeDesc && own.Disambiguator != "" { // only methods have a place for it
+		own.Name, own.Disambiguator = d.name+"+"+own.Disambiguator, ""
 	}
-	d.sym = a.parent(d).Below(graph.Descriptor{Kind: kind, Name: name,
-		Disambiguator: a.overload(d)})
+	d.sym = a.parent(d).Below(own)
 	if d.ent.sym == nil {
 		d.ent.sym = d.sym
 	}

@@ -408,7 +408,8 @@ func (w *walker) takenBy(d *def) (out []typ) {
 // overload returns what tells a function from others of its name: a hash of the types that it
 // takes. The first one has none, nor has another form of it.
 func (a *analyzer) overload(d *def) string {
-	if d.rule.is != Callable || d.ent.defs[0] == d {
+	associated := d.kind == graph.TypeAlias && d.in >= 0 && d.f.defs[d.in].adds // one for each impl
+	if d.rule.is != Callable && !associated || d.ent.defs[0] == d {
 		return ""
 	}
 	text := a.signature(d)
