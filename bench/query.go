@@ -25,6 +25,7 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 	repos := flags.String("repos", "", "what the nodes of -addresses have")
 	memory := flags.String("memory", "2GiB", "limit of each node")
 	flags.Int64Var(&b.Edges, "edges", 0, "how many edges the nodes of -addresses have")
+	flags.StringVar(&b.Dir, "dir", "", "directory that keeps the exported graph for further runs")
 	flags.StringVar(&b.Peers, "peers", ".inputs/peers", "directory of scripts/peers.sh")
 	flags.Float64Var(&b.Seconds, "seconds", 3, "of a measurement, at least")
 	flags.StringVar(&b.Only, "only", "", "this question only; no bar holds then")

@@ -18,8 +18,8 @@ cp go.mod go.sum "$tmp"
 printf '{"Replace": {"cmd/codegraphd/reserve.go": "%s", "cmd/cgctl/reserve.go": "%s"}}' \
 	scripts/reserve.go.txt scripts/reserve.go.txt >"$tmp/overlay.json"
 go get -modfile "$tmp/go.mod" "${RESERVE[@]}"
-go build -modfile "$tmp/go.mod" -overlay "$tmp/overlay.json" -tags grpcnotrace -ldflags '-s -w' \
-	-o "$tmp/" ./cmd/codegraphd ./cmd/cgctl
+go build -mod=mod -modfile "$tmp/go.mod" -overlay "$tmp/overlay.json" -tags grpcnotrace \
+	-ldflags '-s -w' -o "$tmp/" ./cmd/codegraphd ./cmd/cgctl
 
 missed=()
 json=()

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"runtime/debug"
 	"slices"
 
 	codegraph "github.com/codegraphdb/codegraph"
@@ -20,6 +22,7 @@ type Bench struct {
 	Repos     []string
 	Edges     int64   // of all types that these have
 	Peers     string  // directory of scripts/peers.sh
+	Dir       string  // keeps the exported graph for further runs on the same; empty: nothing does
 	Seconds   float64 // of a measurement, at least
 	Only      string  // one question; empty: all
 	Alone     bool    // without the peers, for a quick look: nothing is compared, no bar holds
@@ -48,15 +51,17 @@ type cell struct {
 
 // Run measures everything and returns how many bars were missed.
 func (b *Bench) Run(ctx context.Context) (missed int, err error) {
-	dir, err := os.MkdirTemp("", "codegraph-bench-*")
-	if err != nil {
-		return 0, err
+	dir := b.Dir
+	if dir == "" {
+		if dir, err = os.MkdirTemp("", "codegraph-bench-*"); err != nil {
+			return 0, err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if err := os.Chmod(dir, 0o755); err != nil { // PostgreSQL is another user
 		return 0, err
 	}
-	g, err := b.export(ctx, dir)
+	g, err := b.exported(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
@@ -80,33 +85,67 @@ func (b *Bench) Run(ctx context.Context) (missed int, err error) {
 			return 0, err
 		}
 	}
-	var cells []cell
-	for _, q := range questions {
-		for _, clients := range crowds {
-			for _, d := range with(q, all) {
-				f, err := d.do(drive.Task{Question: q, Clients: clients, Seconds: b.Seconds})
-				if err != nil {
-					return 0, err
-				}
-				cells = append(cells, cell{q, clients, d.name, f})
-			}
-		}
-		fmt.Fprintf(b.Log, "bench: %s: measured\n", q)
+	cells, err := b.measure(questions, all)
+	if err != nil {
+		return 0, err
 	}
 	return b.report(g, cells)
 }
 
+// measure tells each figure as it comes: a run on a large graph is long.
+func (b *Bench) measure(questions []string, all []*database) (cells []cell, err error) {
+	sizes := crowds
+	if b.large() { // with 64 clients the three databases need more than 24 GB together
+		sizes = crowds[:2]
+	}
+	for _, q := range questions {
+		for _, clients := range sizes {
+			for _, d := range with(q, all) {
+				f, err := d.do(drive.Task{Question: q, Clients: clients, Seconds: b.Seconds})
+				if err != nil {
+					return nil, err
+				}
+				cells = append(cells, cell{q, clients, d.name, f})
+				fmt.Fprintf(b.Log, "bench: %s, %d clients, %s: p95 %.2f ms, %.0f/s\n", q, clients,
+					d.name, f.P95, f.Rate)
+			}
+		}
+	}
+	return cells, nil
+}
+
+// extent is how large an exported graph is.
+type extent struct{ vertices, calls int }
+
+// exported makes sure that dir has the graph, and nothing of the peers.
+func (b *Bench) exported(ctx context.Context, dir string) (x extent, err error) {
+	defer debug.FreeOSMemory() // the databases need it
+	if _, err = os.Stat(filepath.Join(dir, "inputs.json")); err != nil {
+		err = b.export(ctx, dir)
+	}
+	for _, name := range []string{"postgres", "kuzu", "kuzu.wal"} {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+	}
+	if err == nil {
+		x.vertices, err = countRows(filepath.Join(dir, "symbol.csv"))
+	}
+	if err == nil {
+		x.calls, err = countRows(filepath.Join(dir, "calls.csv"))
+	}
+	return x, err
+}
+
 // export writes the graph and what is asked about it into dir.
-func (b *Bench) export(ctx context.Context, dir string) (g *callGraph, err error) {
+func (b *Bench) export(ctx context.Context, dir string) (err error) {
 	c, err := codegraph.Dial(ctx, codegraph.Options{Addresses: b.Addresses})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	g = &callGraph{of: map[string]int32{}}
+	g := &callGraph{of: map[string]int32{}}
 	for _, repo := range b.Repos {
 		if err := g.add(ctx, c, repo); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	n := usual
@@ -115,10 +154,10 @@ func (b *Bench) export(ctx context.Context, dir string) (g *callGraph, err error
 	}
 	in, err := g.inputs(n)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	fmt.Fprintf(b.Log, "bench: %d vertices, %d calls exported\n", len(g.keys), len(g.calls))
-	return g, g.write(dir, in)
+	return g.write(dir, in)
 }
 
 // open starts all databases. They load the graph before they take the first task.
@@ -168,8 +207,8 @@ func (b *Bench) compare(question string, all []*database) error {
 }
 
 // report prints the table and, as the last line, everything as JSON.
-func (b *Bench) report(g *callGraph, cells []cell) (int, error) {
-	fmt.Fprintf(b.Out, "%d vertices, %d calls between them, %d nodes\n", len(g.keys), len(g.calls),
+func (b *Bench) report(g extent, cells []cell) (int, error) {
+	fmt.Fprintf(b.Out, "%d vertices, %d calls between them, %d nodes\n", g.vertices, g.calls,
 		len(b.Addresses))
 	fmt.Fprintf(b.Out, "%-19s %7s %-11s %8s %8s %8s %9s %9s\n", "question", "clients", "system",
 		"p50 ms", "p95 ms", "p99 ms", "per s", "us/found")
@@ -185,7 +224,7 @@ func (b *Bench) report(g *callGraph, cells []cell) (int, error) {
 	default:
 		missed = judge(cells)
 	}
-	line, err := json.Marshal(map[string]any{"vertices": len(g.keys), "calls": len(g.calls),
+	line, err := json.Marshal(map[string]any{"vertices": g.vertices, "calls": g.calls,
 		"nodes": len(b.Addresses), "cells": cells, "missed": missed})
 	if err != nil {
 		return 0, err

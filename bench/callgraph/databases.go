@@ -133,8 +133,9 @@ func (b *Bench) openPostgres(ctx context.Context, dir string) (d *database, err 
 }
 
 // pgSettings let PostgreSQL answer as fast as it can: everything fits into its memory, and it does
-// not compile what takes less time than that.
-var pgSettings = []string{"shared_buffers=2GB", "work_mem=256MB", "maintenance_work_mem=512MB",
+// not compile what takes less time than that. With much work_mem each recursive query on a
+// large graph takes three times as much memory.
+var pgSettings = []string{"shared_buffers=2GB", "work_mem=16MB", "maintenance_work_mem=512MB",
 	"effective_cache_size=4GB", "random_page_cost=1.1", "jit=off", "fsync=off", "max_connections=100",
 	"unix_socket_directories=", "max_wal_size=4GB"}
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -129,22 +130,38 @@ func searched(name string) (prefix, part string) {
 
 // write puts graph and inputs where the drivers of all databases find them.
 func (g *callGraph) write(dir string, in *drive.Inputs) error {
-	b, err := json.Marshal(in)
-	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, "inputs.json"), b, 0o644)
-	}
-	if err != nil {
-		return err
-	}
-	err = table(filepath.Join(dir, "symbol.csv"), len(g.keys), func(i int) []string {
+	err := table(filepath.Join(dir, "symbol.csv"), len(g.keys), func(i int) []string {
 		return []string{strconv.Itoa(i), g.keys[i], g.names[i], strings.ToLower(g.names[i])}
 	})
 	if err != nil {
 		return err
 	}
-	return table(filepath.Join(dir, "calls.csv"), len(g.calls), func(i int) []string {
+	err = table(filepath.Join(dir, "calls.csv"), len(g.calls), func(i int) []string {
 		return []string{strconv.Itoa(int(g.calls[i][0])), strconv.Itoa(int(g.calls[i][1]))}
 	})
+	if err != nil {
+		return err
+	}
+	b, err := json.Marshal(in)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, "inputs.json"), b, 0o644) // last: then all is there
+}
+
+func countRows(path string) (n int, err error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close()
+	for r := csv.NewReader(f); ; n++ {
+		if _, err := r.Read(); errors.Is(err, io.EOF) {
+			return n, nil
+		} else if err != nil {
+			return 0, err
+		}
+	}
 }
 
 func table(path string, rows int, row func(i int) []string) error {

@@ -59,7 +59,7 @@ const quantile = (sorted, q) => sorted[Math.min(sorted.length - 1, Math.floor(q 
 
 async function main() {
   const inputs = JSON.parse(fs.readFileSync(dir + '/inputs.json', 'utf8'))
-  const db = new kuzu.Database(dir + '/kuzu')
+  const db = new kuzu.Database(dir + '/kuzu', 6 * 2 ** 30) // by default it takes 80 % of the machine
   const conns = Array.from({ length: clients }, () => new kuzu.Connection(db))
   const first = conns[0]
   await first.query('CREATE NODE TABLE Symbol(id INT64, key STRING, name STRING, low STRING, ' +
