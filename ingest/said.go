@@ -46,7 +46,8 @@ func (s *said) keep(i int, src []byte, facts *graph.OwnerFacts) {
 	s.forget(i)
 	s.files = append(s.files, saidOf{i, src, facts})
 	for s.size += len(src); s.size > saidTexts; {
-		s.forget(s.files[0].index)
+		small := slices.IndexFunc(s.files, func(f saidOf) bool { return len(f.src) < large })
+		s.forget(s.files[max(small, 0)].index) // small ones are resolved fast enough
 	}
 }
 

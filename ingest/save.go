@@ -34,8 +34,8 @@ func (t *tracker) memory(ctx context.Context, r *runner) *Memory {
 		m.live = &live{run: r, parser: lang.NewParser(r.opts.FileTime), shared: map[uint64]int{},
 			begun: map[int][16]byte{}}
 		m.live.parser.Recent = lang.NewRecent(recentTexts)
-		m.live.begin(ctx)
 		r.said = &said{}
+		m.live.begin(ctx)
 		for _, f := range m.files {
 			m.live.count(f, 1)
 		}
@@ -53,8 +53,9 @@ func (r *runner) keeps(i int) bool {
 	return r.opts.Live && r.states[i].kept && r.project.Files[i].Size >= large
 }
 
-// begin has the parser see the large files, whose trees the run still has: the largest last, as the
-// first ones make room for others.
+// begin has the parser see the large files, whose trees the run still has, and keeps what they say,
+// so that their first save is as fast as later ones. The largest come last, as the first ones make
+// room for others.
 func (l *live) begin(ctx context.Context) {
 	r := l.run
 	var files []int
@@ -74,6 +75,9 @@ func (l *live) begin(ctx context.Context) {
 				_, err = a.Refresh(ctx, l.parser, r.file(i, data))
 				return res, err
 			})
+			if facts, tree, _ := r.parse(ctx, l.parser, i, data); tree != nil {
+				r.said.keep(i, data, facts)
+			}
 		}
 	}
 	l.parser.Trees = nil

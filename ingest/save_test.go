@@ -52,7 +52,7 @@ func TestSaveLarge(t *testing.T) {
 			t.Errorf("f%d: %v differ", at, diff)
 		}
 	}
-	if n := m.live.run.said.joined; n != 2 {
-		t.Errorf("one function was enough %d times, want 2", n)
+	if n := m.live.run.said.joined; n != 3 {
+		t.Errorf("one function was enough %d times, want 3", n)
 	}
 }
