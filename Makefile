@@ -39,6 +39,11 @@ test: build ## run every test (TEST=./graph for one package)
 	@start=$$SECONDS; go test -count=1 -timeout $(TEST_TIMEOUT) $(TEST); \
 	echo "tests passed in $$((SECONDS - start)) s"
 
+.PHONY: test-full
+test-full: ## test the languages that only the tag full has (compiles four more grammars)
+	go test -tags full ./ingest/tables
+	go test -tags full -run 'Golden|Language' ./ingest
+
 .PHONY: race
 race: ## race detector over the packages without cgo
 	scripts/race.sh
