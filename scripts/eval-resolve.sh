@@ -2,7 +2,7 @@
 # usage: scripts/eval-resolve.sh
 # Judges how ingest resolves references against the languages' own compilers, on pinned repositories
 # or on REPO=dir. LANG_=go, typescript, python, java, c, cpp or rust restricts it to one language
-# (needed with REPO). SET=other takes repositories that nobody tuned for, SET="name ..." with LANG_ any
+# (needed with REPO). SET=other takes a second set of repositories, SET="name ..." with LANG_ any
 # others as the language's registry names them. SHOW=calls,keys prints mismatches, EACH=n so many of
 # each cause; FAULT=1 plants a mistake into the resolvers, which the figures must show. EVAL=dir keeps
 # tools, sources and what the oracles said, so that a run that broke off goes on there. A step that

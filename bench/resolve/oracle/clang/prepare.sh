@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # usage: LANGUAGE=c|cpp prepare.sh CACHE [REPO]
 # Asks libclang 14 about C or C++ sources from Debian, or about REPO; see scripts/eval-resolve.sh.
-# Needs Python 3 with pip, a C compiler with its headers, and apt-get. SET=other takes sources that
-# nobody tuned for, SET="name name" any of Debian's.
+# Needs Python 3 with pip, a C compiler with its headers, and apt-get. SET=other takes a second set
+# of sources, SET="name name" any of Debian's.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=$1

@@ -2,8 +2,8 @@
 # usage: prepare.sh CACHE [REPO]
 # Asks the Rust compiler about crates, or about the library of the package in REPO; see
 # scripts/eval-resolve.sh. Needs cargo, Python 3 and rustc 1.95: what the compiler prints has no
-# promised form, and oracle.py says so if it finds nothing. SET=other takes crates that nobody tuned
-# for, SET="name@version ..." any.
+# promised form, and oracle.py says so if it finds nothing. SET=other takes a second set of
+# crates, SET="name@version ..." any.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=$1
