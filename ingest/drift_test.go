@@ -54,7 +54,8 @@ func TestDrift(t *testing.T) {
 // driftTrees lists the transcripts whose trees are edited: of each language whose analyzer tells
 // what others may ask of a file, as far as it is in this build.
 func driftTrees() []string {
-	return append([]string{"go", "python*", "typescript*", "javascript", "java*"}, tableTrees()...)
+	return append([]string{"go", "python*", "typescript*", "javascript", "java*", "c*"},
+		tableTrees()...)
 }
 
 // tableTrees is driftTrees for the languages that tables describe.
@@ -477,4 +478,25 @@ func (d *drifter) manifest(p string) {
 		return
 	}
 	d.exchange(at)
+}
+
+// TestDriftBodiesOfC: an edit in a body concerns its file alone, unless it is a directive.
+func TestDriftBodiesOfC(t *testing.T) {
+	d := newDrifter(t, "c_macros", 0)
+	edit := func(path, old, now string) (again int) {
+		before := d.again
+		if found := d.change(0, func() {
+			d.text[path] = strings.Replace(d.text[path], old, now, 1)
+		}); found != "" {
+			t.Fatal(found)
+		}
+		return d.again - before
+	}
+	if n := edit("lib/api.c", "return 1;", "\nreturn slow();"); n != 1 {
+		t.Errorf("%d files were resolved again for a body", n)
+	}
+	edit("lib/config.h", "#define LOG", "static void f(void) { ; }\n#define LOG")
+	if n := edit("lib/config.h", ";", "\n#undef LEVEL\n"); n < 2 {
+		t.Errorf("%d files were resolved again for a directive in a body", n)
+	}
 }

@@ -65,14 +65,20 @@ func newTracker(r *runner, base lang.Base) *tracker {
 	return t
 }
 
+// facer is an analyzer without outlines that can tell whether others may notice a change at all.
+type facer interface{ Face(i int) uint64 }
+
 // scanned begins the memory of a file that its analyzer has just scanned.
 func (r *runner) scanned(i int, data []byte) {
 	f := r.remember(i)
 	r.track.files[i] = f
 	a, ok := r.analyzers[r.project.Files[i].Language].(lang.Outliner)
 	if !ok { // M4; so nobody asks for the words of the family
-		f.Outline.Parts = []lang.Part{{Hash: binary.LittleEndian.Uint64(f.Stamp[:]),
-			Names: []lang.Word{lang.AnyWord}}}
+		face := binary.LittleEndian.Uint64(f.Stamp[:])
+		if a, ok := r.analyzers[r.project.Files[i].Language].(facer); ok {
+			face = a.Face(i)
+		}
+		f.Outline.Parts = []lang.Part{{Hash: face, Names: []lang.Word{lang.AnyWord}}}
 		return
 	}
 	if f.Words == nil {

@@ -40,6 +40,7 @@ func (a *analyzer) Scan(_ context.Context, _ *lang.Parser, f *lang.File) (lang.R
 	x.macros = s.sharer.macros(x, parsed.Macros)
 	s.members(lang.Root)
 	x.decls = slices.Clone(x.decls) // it grew by more than it needs
+	x.face = faceOf(x, parsed.Tree, f.Src)
 	a.mu.Lock()
 	a.byIndex[f.Index] = x
 	a.mu.Unlock()

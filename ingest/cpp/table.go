@@ -118,6 +118,7 @@ type include struct {
 type file struct {
 	path     string
 	key      string // of its symbol
+	face     uint64 // what others may notice of it, hashed
 	place    int32  // in analyzer.files
 	cpp      bool
 	header   bool

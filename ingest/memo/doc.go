@@ -21,7 +21,8 @@
 //	    an import that it mentions leads elsewhere.
 //	M3  Words are compared by hash, and mean everything of that name that a file may reach: that can
 //	    only add files.
-//	M4  Without an outline everything in a family of languages depends on everything else.
+//	M4  Without an outline everything in a family of languages depends on everything else, but
+//	    for what its analyzer says that nobody notices: the bodies of functions in C and C++.
 //	M5  What is on disk is used only by the program that wrote it, for the tree, the repository and
 //	    the revision that it was written for. Anything else counts as nothing: all is read anew.
 package memo
