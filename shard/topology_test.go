@@ -429,3 +429,27 @@ func TestTopologyTransactions(t *testing.T) {
 		t.Errorf("the topology served %d reads only", served)
 	}
 }
+
+// touchLog is a Watcher that keeps what it is told.
+type touchLog []graph.VertexID
+
+// Touched implements Watcher.
+func (l *touchLog) Touched(_ graph.Timestamp, ids []graph.VertexID) { *l = append(*l, ids...) }
+
+// Drop implements Watcher.
+func (l *touchLog) Drop() {}
+
+// The topology remembers documentation, so it must hear of a change of nothing else (T2).
+func TestACommentTouchesItsVertex(t *testing.T) {
+	_, f := parseFile(t, 1, "a.go: f g;")
+	base := f.Rows()
+	f.Vertices[0].Doc = "another comment"
+	var told touchLog
+	a := &applier{s: &Shard{watcher: &told}}
+	for _, row := range diffRows(t, base, f) {
+		a.watch(row.Key, 1)
+	}
+	if a.tell(); !slices.Equal(told, touchLog{f.Vertices[0].ID}) {
+		t.Errorf("told of %v, want %v", told, f.Vertices[0].ID)
+	}
+}
