@@ -281,7 +281,7 @@ func (q *fakeQueries) Execute(req *queryv1.ExecuteRequest,
 			continue
 		}
 		v := &queryv1.Value{Kind: &queryv1.Value_IntValue{IntValue: int64(i)}}
-		rows := &queryv1.Rows{Rows: []*queryv1.ListValue{{Values: []*queryv1.Value{v}}}}
+		rows := &queryv1.Rows{Columns: []*queryv1.Column{{Values: []*queryv1.Value{v}}}}
 		if q.resume {
 			rows.ResumeToken = []byte{byte(i + 1)}
 		}

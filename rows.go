@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io"
 	"iter"
-	"slices"
 	"sync/atomic"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -25,7 +25,7 @@ type Rows struct {
 	columns []string
 	answer  answer[queryv1.ExecuteResponse]
 	closed  atomic.Bool // the answer
-	batch   []*queryv1.ListValue
+	batch   [][]*queryv1.Value
 	trailer *queryv1.Trailer
 }
 
@@ -95,7 +95,10 @@ func (r *Rows) begin(ctx context.Context, conn grpc.ClientConnInterface,
 	a, m, err := q.ask(ctx, &r.client.gateway(conn).talks)
 	r.answer, r.columns = a, nil
 	r.closed.Store(err != nil)
-	for r.take(m); err == nil && r.batch == nil && r.trailer == nil; {
+	if err == nil {
+		err = r.take(m)
+	}
+	for err == nil && r.batch == nil && r.trailer == nil {
 		err = r.receive()
 	}
 	if err != nil {
@@ -114,17 +117,19 @@ func cutOff() error {
 func (r *Rows) receive() error {
 	m, err := r.answer.receive()
 	if err == nil {
-		r.take(m)
+		err = r.take(m)
 	}
 	return err
 }
 
 // take takes in a message of the answer.
-func (r *Rows) take(m *queryv1.ExecuteResponse) {
+func (r *Rows) take(m *queryv1.ExecuteResponse) (err error) {
 	if h := m.GetHeader(); h != nil {
 		r.columns, r.id = h.GetColumns(), h.GetQueryId()
 	}
-	r.batch = m.GetRows().GetRows()
+	if r.batch, err = api.Rows(m.GetRows()); err != nil {
+		return err
+	}
 	if r.request != nil && len(r.batch) > 0 {
 		r.token = m.GetRows().GetResumeToken()
 	}
@@ -132,6 +137,7 @@ func (r *Rows) take(m *queryv1.ExecuteResponse) {
 		r.client.observe(r.trailer.GetToken())
 		r.close(true)
 	}
+	return nil
 }
 
 // Columns names the columns.
@@ -158,7 +164,7 @@ func (r *Rows) All() iter.Seq2[[]*queryv1.Value, error] {
 		defer r.Close()
 		for {
 			for _, row := range r.batch {
-				if !yield(row.GetValues(), nil) {
+				if !yield(row, nil) {
 					return
 				}
 			}
@@ -197,7 +203,7 @@ func (c *Client) QueryAll(ctx context.Context, req *queryv1.ExecuteRequest) (*Re
 				return err
 			}
 			out = &Result{Columns: r.columns}
-			out.Rows = slices.Grow(out.Rows, len(r.batch))
+			out.Rows, r.batch = r.batch, nil
 			for row, err := range r.All() {
 				if err != nil {
 					return err

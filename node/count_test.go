@@ -5,6 +5,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 )
 
@@ -20,7 +21,7 @@ func TestCountIsNumberOfRows(t *testing.T) {
 		rows := execute(t, n, pattern+" RETURN n")
 		counted := execute(t, n, pattern+" RETURN count(n)")
 		if len(rows) < 4 || len(counted) != 1 ||
-			counted[0].GetValues()[0].GetIntValue() != int64(len(rows)) {
+			counted[0][0].GetIntValue() != int64(len(rows)) {
 			t.Errorf("%s: %d rows, counted %v", pattern, len(rows), counted)
 		}
 	}
@@ -50,13 +51,15 @@ func checkProfiles(t *testing.T, n *testNode) {
 }
 
 // execute returns the rows of a query.
-func execute(t *testing.T, n *testNode, text string) (rows []*queryv1.ListValue) {
+func execute(t *testing.T, n *testNode, text string) (rows [][]*queryv1.Value) {
 	t.Helper()
 	stream, err := n.query().Execute(call(t), &queryv1.ExecuteRequest{Query: text})
 	for err == nil {
 		var resp *queryv1.ExecuteResponse
 		if resp, err = stream.Recv(); err == nil {
-			rows = append(rows, resp.GetRows().GetRows()...)
+			var batch [][]*queryv1.Value
+			batch, err = api.Rows(resp.GetRows())
+			rows = append(rows, batch...)
 		}
 	}
 	if !errors.Is(err, io.EOF) {

@@ -47,8 +47,8 @@ type rowList []string
 func (l *rowList) Header(names []string) error { *l = append(*l, fmt.Sprint(names)); return nil }
 
 // Rows implements query.Sink.
-func (l *rowList) Rows(rows [][]query.Value) error {
-	for _, row := range rows {
+func (l *rowList) Rows(b query.Batch) error {
+	for _, row := range b.Rows() {
 		*l = append(*l, fmt.Sprint(row))
 	}
 	return nil

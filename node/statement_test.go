@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -32,9 +33,11 @@ func (n *testNode) cypher(text string, id []byte) (rows []string, t *queryv1.Tra
 	for err == nil {
 		var m *queryv1.ExecuteResponse
 		if m, err = stream.Recv(); err == nil {
-			for _, r := range m.GetRows().GetRows() {
+			var batch [][]*queryv1.Value
+			batch, err = api.Rows(m.GetRows())
+			for _, r := range batch {
 				var text []string
-				for _, v := range r.GetValues() {
+				for _, v := range r {
 					text = append(text, plain(v))
 				}
 				rows = append(rows, strings.Join(text, " "))

@@ -39,7 +39,8 @@ type countSink struct{ rows int }
 
 func (s *countSink) Header([]string) error { return nil }
 
-func (s *countSink) Rows(rows [][]Value) error {
+func (s *countSink) Rows(b Batch) error {
+	rows := b.Rows()
 	s.rows += len(rows)
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 // ends the query.
 type Sink interface {
 	Header(columns []string) error
-	Rows(rows [][]Value) error
+	Rows(Batch) error
 }
 
 const opParse, opExecute = "query.Parse", "query.Execute"
@@ -170,11 +170,11 @@ func explainTo(sink Sink, q *plan.Query) error {
 	if err := sink.Header([]string{"plan"}); err != nil {
 		return err
 	}
-	var rows [][]Value
+	var lines []Value
 	for line := range strings.Lines(q.String()) {
-		rows = append(rows, []Value{strings.TrimSuffix(line, "\n")})
+		lines = append(lines, strings.TrimSuffix(line, "\n"))
 	}
-	return sink.Rows(rows)
+	return sink.Rows(Batch{lines})
 }
 
 // checkParams refuses values that a query cannot compute with, and turns machine-sized integers

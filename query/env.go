@@ -46,6 +46,8 @@ type (
 	// Value is nil, bool, int64, float64, string, []Value, map[string]Value, *Symbol, *Edge, *Path, or
 	// a date, time or duration of query/temporal.
 	Value = read.Value
+	// Batch is some rows of an answer, column by column.
+	Batch = read.Batch
 	// Procedure is what CALL can run.
 	Procedure = exec.Procedure
 	// ProcedureCall is one call of a procedure.

@@ -214,7 +214,8 @@ func (t *tableSink) Header(columns []string) error {
 	return nil
 }
 
-func (t *tableSink) Rows(rows [][]Value) error {
+func (t *tableSink) Rows(b Batch) error {
+	rows := b.Rows()
 	t.rows = append(t.rows, rows...)
 	for _, r := range rows {
 		var cells []string

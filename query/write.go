@@ -25,7 +25,7 @@ type Changes = draft.Changes
 // transaction Part has committed, which began at the timestamp of the trailer.
 type Written struct {
 	Columns []string
-	Rows    [][]Value
+	Batches []Batch
 	Trailer *Trailer
 	Part    *graph.TxnPart
 	Changes Changes
@@ -56,9 +56,9 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	profile := e.profile(q)
 	err = exec.Run(ctx, c.r, q, exec.RunOptions{Params: params, Env: functions,
 		Procedures: c.procedure, Profile: profile, OnBound: func(err error) error { return err },
-		Sink: func(rows [][]Value) error {
-			out.Rows = append(out.Rows, rows...)
-			return c.r.Charge(int64(len(rows)*len(q.Columns)) * valueBytes)
+		Sink: func(b Batch) error {
+			out.Batches = append(out.Batches, b)
+			return c.r.Charge(int64(b.Len()*len(q.Columns)) * valueBytes)
 		}})
 	if err != nil {
 		return nil, err

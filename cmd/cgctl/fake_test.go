@@ -203,8 +203,11 @@ func (n *fakeNode) Execute(r *queryv1.ExecuteRequest,
 	messages := []*queryv1.ExecuteResponse{{
 		Header: &queryv1.Header{Columns: []string{"name", "callers", "f"}}}}
 	for _, row := range rows {
-		messages = append(messages, &queryv1.ExecuteResponse{
-			Rows: &queryv1.Rows{Rows: []*queryv1.ListValue{{Values: row}}}})
+		batch := &queryv1.Rows{}
+		for i := range row {
+			batch.Columns = append(batch.Columns, &queryv1.Column{Values: row[i : i+1]})
+		}
+		messages = append(messages, &queryv1.ExecuteResponse{Rows: batch})
 	}
 	end := trailer()
 	if strings.HasPrefix(r.GetQuery(), "PROFILE ") {

@@ -76,13 +76,16 @@ func (s *Server) administer(ctx context.Context, c *command,
 		}
 	}
 	trailer.Cost = &queryv1.Cost{ElapsedMicros: uint64(time.Since(began).Microseconds())}
-	rows := &queryv1.Rows{}
+	rows := make(query.Batch, len(columns))
 	for _, q := range found {
-		rows.Rows = append(rows.Rows, wire.List(cells(q)))
+		for i, v := range cells(q) {
+			rows[i] = append(rows[i], v)
+		}
 	}
 	header := &queryv1.Header{}
 	for _, c := range columns {
 		header.Columns = append(header.Columns, c.Name)
 	}
-	return stream.Send(&queryv1.ExecuteResponse{Header: header, Rows: rows, Trailer: trailer})
+	return stream.Send(&queryv1.ExecuteResponse{Header: header, Rows: wire.Rows(rows),
+		Trailer: trailer})
 }

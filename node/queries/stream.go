@@ -24,7 +24,7 @@ func (s *Server) Execute(req *queryv1.ExecuteRequest,
 	if a := administration(req.GetQuery(), params); a != nil {
 		return s.administer(ctx, a, stream)
 	}
-	out := &rowSink{stream: stream, request: req, sum: newRowSum(), room: sendRoom}
+	out := &rowSink{stream: stream, request: req, room: sendRoom}
 	options := req.GetOptions()
 	if len(req.GetResumeToken()) > 0 {
 		if out.resume, err = parseToken(opResume, req.GetResumeToken(), checksum(req)); err != nil {
@@ -106,7 +106,7 @@ type rowSink struct {
 	asked   uint64 // checksum of request; 0 until a message is not the last
 	resume  token
 	rows    uint64                   // yielded
-	sum     *rowSum                  // of those that were sent, now or before
+	sum     rowSum                   // of those that were sent, now or before
 	next    *queryv1.ExecuteResponse // not sent yet
 }
 
@@ -121,28 +121,28 @@ func (r *rowSink) Header(names []string) error {
 }
 
 // Rows implements query.Sink.
-func (r *rowSink) Rows(rows [][]query.Value) error {
+func (r *rowSink) Rows(b query.Batch) error {
 	if r.next.GetRows() != nil {
 		if err := r.pass(); err != nil {
 			return err
 		}
 	}
-	out := &queryv1.Rows{Rows: wire.Rows(rows)}
-	for ; len(out.Rows) > 0 && r.rows < r.resume.behind; out.Rows = out.Rows[1:] {
-		r.rows++
-		if r.sum.add(out.Rows[0]); r.rows == r.resume.behind && r.sum.sum() != r.resume.sum {
+	if r.rows < r.resume.behind {
+		had := int(min(uint64(b.Len()), r.resume.behind-r.rows))
+		r.sum.add(wire.Rows(b.Slice(0, had)))
+		if r.rows += uint64(had); r.rows == r.resume.behind && r.sum.sum() != r.resume.sum {
 			return notRepeatable()
 		}
+		b = b.Slice(had, b.Len())
 	}
-	r.rows += uint64(len(out.Rows))
-	if len(out.Rows) == 0 {
+	if r.rows += uint64(b.Len()); b.Len() == 0 {
 		return nil
 	}
 	first := r.next != nil
 	if !first {
 		r.next = &queryv1.ExecuteResponse{}
 	}
-	if r.next.Rows = out; first && len(rows) <= fewRows {
+	if r.next.Rows = wire.Rows(b); first && b.Len() <= fewRows {
 		return nil
 	}
 	return r.pass()
@@ -151,9 +151,7 @@ func (r *rowSink) Rows(rows [][]query.Value) error {
 // pass sends rows that are not the last.
 func (r *rowSink) pass() error {
 	m := r.next
-	for _, list := range m.Rows.Rows {
-		r.sum.add(list)
-	}
+	r.sum.add(m.Rows)
 	if r.asked == 0 {
 		r.asked = checksum(r.request)
 	}

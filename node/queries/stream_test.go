@@ -30,8 +30,10 @@ func (w *written) String() string {
 		if m.GetHeader() != nil {
 			s += "h"
 		}
-		for _, r := range m.GetRows().GetRows() {
-			s += fmt.Sprint(r.GetValues()[0].GetIntValue())
+		for _, c := range m.GetRows().GetColumns() {
+			for _, n := range c.GetInts() {
+				s += fmt.Sprint(n)
+			}
 		}
 		if len(m.GetRows().GetResumeToken()) > 0 {
 			s += "+"
@@ -48,8 +50,7 @@ func (w *written) String() string {
 func yield(t *testing.T, behind []byte, batches ...[]int64) *written {
 	t.Helper()
 	w := &written{}
-	r := &rowSink{stream: w, request: &queryv1.ExecuteRequest{Query: "q"}, sum: newRowSum(),
-		room: sendRoom}
+	r := &rowSink{stream: w, request: &queryv1.ExecuteRequest{Query: "q"}, room: sendRoom}
 	var err error
 	if behind != nil {
 		if r.resume, err = parseToken(opResume, behind, checksum(r.request)); err != nil {
@@ -60,11 +61,11 @@ func yield(t *testing.T, behind []byte, batches ...[]int64) *written {
 		t.Fatal(err)
 	}
 	for _, b := range batches {
-		rows := make([][]query.Value, len(b))
+		rows := make([]query.Value, len(b))
 		for i, n := range b {
-			rows[i] = []query.Value{n}
+			rows[i] = n
 		}
-		if err := r.Rows(rows); err != nil {
+		if err := r.Rows(query.Batch{rows}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -130,19 +130,38 @@ func cut[T any](p page, all []T, t *queryv1.Trailer) []T {
 
 // rowSum is a checksum of rows, one after the other.
 type rowSum struct {
-	digest *xxhash.Digest
-	buf    []byte
+	columns []*xxhash.Digest
+	buf     []byte
 }
 
-func newRowSum() *rowSum { return &rowSum{digest: xxhash.New()} }
-
-// add takes a row in. Vertices and edges count by their ids: the snapshot says the rest.
-func (s *rowSum) add(row *queryv1.ListValue) {
-	s.buf = appendList(s.buf[:0], row.GetValues())
-	_, _ = s.digest.Write(s.buf) // never fails
+// add takes the rows of a batch in. Neither where batches end counts, nor in which of its lists
+// a column has a value. Vertices and edges count by their ids: the snapshot says the rest.
+func (s *rowSum) add(batch *queryv1.Rows) {
+	for j, c := range batch.GetColumns() {
+		if j == len(s.columns) {
+			s.columns = append(s.columns, xxhash.New())
+		}
+		s.buf = s.buf[:0]
+		for _, text := range c.GetStrings() {
+			s.buf = appendText(append(s.buf, 's'), text)
+		}
+		for _, n := range c.GetInts() {
+			s.buf = binary.AppendVarint(append(s.buf, 'i'), n)
+		}
+		for _, v := range c.GetValues() {
+			s.buf = appendValue(s.buf, v)
+		}
+		_, _ = s.columns[j].Write(s.buf) // never fails
+	}
 }
 
-func (s *rowSum) sum() uint64 { return s.digest.Sum64() }
+func (s *rowSum) sum() uint64 {
+	var all []byte
+	for _, c := range s.columns {
+		all = c.Sum(all)
+	}
+	return xxhash.Sum64(all)
+}
 
 func appendText(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)

@@ -6,6 +6,8 @@ import (
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/wire"
+	"github.com/codegraphdb/codegraph/query"
 )
 
 // pageRequest asks for callers in pages of three.
@@ -62,14 +64,20 @@ func TestPageTokenRefused(t *testing.T) {
 	}
 }
 
-func row(vs ...*queryv1.Value) *queryv1.ListValue { return &queryv1.ListValue{Values: vs} }
+func row(values ...*queryv1.Value) *queryv1.Rows {
+	out := &queryv1.Rows{}
+	for i := range values {
+		out.Columns = append(out.Columns, &queryv1.Column{Values: values[i : i+1]})
+	}
+	return out
+}
 
 func word(s string) *queryv1.Value {
 	return &queryv1.Value{Kind: &queryv1.Value_StringValue{StringValue: s}}
 }
 
 func list(vs ...*queryv1.Value) *queryv1.Value {
-	return &queryv1.Value{Kind: &queryv1.Value_ListValue{ListValue: row(vs...)}}
+	return &queryv1.Value{Kind: &queryv1.Value_ListValue{ListValue: &queryv1.ListValue{Values: vs}}}
 }
 
 // Different rows have different checksums, whatever stands beside whatever (QS2).
@@ -88,14 +96,14 @@ func TestRowSum(t *testing.T) {
 		return &queryv1.Value{Kind: &queryv1.Value_MapValue{MapValue: m}}
 	}
 	seen := map[uint64]int{}
-	for i, rows := range [][]*queryv1.ListValue{
-		{}, {row()}, {row(), row()}, {row(word("a"))}, {row(word("a"), word("b"))},
+	for i, rows := range [][]*queryv1.Rows{
+		{}, {row(word("a"))}, {row(word("a"), word("b"))},
 		{row(word("ab"))}, {row(word("a")), row(word("b"))}, {row(word("b")), row(word("a"))},
 		{row(list(word("a")), word("b"))}, {row(list(word("a"), word("b")))}, {row(number)},
 		{row(float)}, {row(word("1"))}, {row(&queryv1.Value{})}, {row(edge("a", "b"))},
 		{row(edge("b", "a"))}, {row(mapped("a", "b", "c"))}, {row(mapped("a", "b"))},
 	} {
-		s := newRowSum()
+		s := &rowSum{}
 		for _, r := range rows {
 			s.add(r)
 		}
@@ -104,12 +112,19 @@ func TestRowSum(t *testing.T) {
 		}
 		seen[s.sum()] = i
 	}
-	one, two := newRowSum(), newRowSum()
+	one, two := &rowSum{}, &rowSum{}
 	for range 20 { // a map has no order
 		one.add(row(mapped("a", "b", "c", "d", "e")))
 		two.add(row(mapped("e", "d", "c", "b", "a")))
 	}
 	if one.sum() != two.sum() {
 		t.Error("equal maps have different checksums")
+	}
+	one.add(wire.Rows(query.Batch{{"a", int64(1), nil}}))
+	for _, v := range []query.Value{"a", int64(1), nil} {
+		two.add(wire.Rows(query.Batch{{v}}))
+	}
+	if one.sum() != two.sum() {
+		t.Error("it matters where batches end")
 	}
 }

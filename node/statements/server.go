@@ -2,7 +2,6 @@ package statements
 
 import (
 	"context"
-	"slices"
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
@@ -78,20 +77,17 @@ func options(o *queryv1.ReadOptions, at graph.Timestamp) *queryv1.ReadOptions {
 		MaxRows: o.GetMaxRows(), MaxEdges: o.GetMaxEdges(), MaxMemory: o.GetMaxMemory()}
 }
 
-// rowsOfMessage is how many rows a message has at most.
-const rowsOfMessage = 1024
-
 func answer(out *query.Written, trailer *queryv1.Trailer,
 	send func(*queryv1.ExecuteResponse) error) error {
 	m := &queryv1.ExecuteResponse{Header: &queryv1.Header{Columns: out.Columns}}
-	for part := range slices.Chunk(out.Rows, rowsOfMessage) {
+	for _, b := range out.Batches {
 		if m.Rows != nil {
 			if err := send(m); err != nil {
 				return err
 			}
 			m = &queryv1.ExecuteResponse{}
 		}
-		m.Rows = &queryv1.Rows{Rows: wire.Rows(part)}
+		m.Rows = wire.Rows(b)
 	}
 	m.Trailer = trailer
 	return send(m)

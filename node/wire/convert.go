@@ -131,17 +131,6 @@ func Changes(c *query.Changes) *queryv1.Changes {
 		LabelsAdded: c.LabelsAdded, LabelsRemoved: c.LabelsRemoved}
 }
 
-// text is a value and its kind in one piece.
-type text struct {
-	value queryv1.Value
-	kind  queryv1.Value_StringValue
-}
-
-func (x *text) of(s string) *queryv1.Value {
-	x.kind.StringValue, x.value.Kind = s, &x.kind
-	return &x.value
-}
-
 // Value converts a Cypher value.
 func Value(v query.Value) *queryv1.Value {
 	switch v := v.(type) {
@@ -154,7 +143,7 @@ func Value(v query.Value) *queryv1.Value {
 	case float64:
 		return &queryv1.Value{Kind: &queryv1.Value_FloatValue{FloatValue: v}}
 	case string:
-		return new(text).of(v)
+		return &queryv1.Value{Kind: &queryv1.Value_StringValue{StringValue: v}}
 	case []query.Value:
 		return &queryv1.Value{Kind: &queryv1.Value_ListValue{ListValue: List(v)}}
 	case map[string]query.Value:
@@ -176,7 +165,7 @@ func Value(v query.Value) *queryv1.Value {
 	return &queryv1.Value{Kind: &queryv1.Value_StringValue{StringValue: fmt.Sprint(v)}}
 }
 
-// List converts a list of Cypher values, such as a row.
+// List converts a list of Cypher values.
 func List(in []query.Value) *queryv1.ListValue {
 	out := &queryv1.ListValue{Values: make([]*queryv1.Value, len(in))}
 	for i, v := range in {
@@ -185,27 +174,30 @@ func List(in []query.Value) *queryv1.ListValue {
 	return out
 }
 
-// Rows converts rows of one width. What they are made of is allocated at once.
-func Rows(rows [][]query.Value) []*queryv1.ListValue {
-	if len(rows) == 0 {
-		return nil
-	}
-	out, lists := make([]*queryv1.ListValue, len(rows)), make([]queryv1.ListValue, len(rows))
-	cells := make([]*queryv1.Value, 0, len(rows)*len(rows[0]))
-	var texts []text
-	for i, row := range rows {
-		for _, v := range row {
-			s, ok := v.(string)
-			if !ok {
-				cells = append(cells, Value(v))
-				continue
-			}
-			if len(texts) == 0 {
-				texts = make([]text, len(rows)-i)
-			}
-			cells, texts = append(cells, texts[0].of(s)), texts[1:]
+// Rows converts a batch of an answer.
+func Rows(b query.Batch) *queryv1.Rows {
+	out := &queryv1.Rows{Columns: make([]*queryv1.Column, len(b))}
+	for i, values := range b {
+		c := &queryv1.Column{Strings: allOf[string](values), Ints: allOf[int64](values)}
+		if c.Strings == nil && c.Ints == nil {
+			c.Values = List(values).Values
 		}
-		out[i], lists[i].Values = &lists[i], slices.Clip(cells[len(cells)-len(row):])
+		out.Columns[i] = c
+	}
+	return out
+}
+
+// allOf returns values that are all of one type as such, else nil.
+func allOf[T any](values []query.Value) (out []T) {
+	for i, v := range values {
+		x, ok := v.(T)
+		if !ok {
+			return nil
+		}
+		if i == 0 {
+			out = make([]T, len(values))
+		}
+		out[i] = x
 	}
 	return out
 }

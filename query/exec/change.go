@@ -28,23 +28,23 @@ func itemExprs(items []plan.SetItem) []plan.Expr {
 	return out
 }
 
-func (s *setStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *setStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	if err := s.hold(rows); err != nil {
+	if err := s.hold(b); err != nil {
 		return err
 	}
-	for _, w := range rows {
+	for _, w := range b.rows() {
 		if err := s.x.setAll(s.op.Items, w); err != nil {
 			return err
 		}
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 // hold reads what is going to be changed at once.
-func (s *setStep) hold(rows []row) error {
+func (s *setStep) hold(b batch) error {
 	var vertices []graph.VertexID
 	var edges []draft.Edge
 	for i := range s.op.Items {
@@ -52,10 +52,10 @@ func (s *setStep) hold(rows []row) error {
 		if !ok {
 			continue
 		}
-		for _, w := range rows {
-			if h, ok := read.VertexOf(w[slot.N]); ok && !h.Deleted {
+		for _, v := range b.of(slot) {
+			if h, ok := read.VertexOf(v); ok && !h.Deleted {
 				vertices = append(vertices, h.ID)
-			} else if e, ok := read.EdgeOf(w[slot.N]); ok && !e.Deleted {
+			} else if e, ok := read.EdgeOf(v); ok && !e.Deleted {
 				edges = append(edges, e.Identity())
 			}
 		}
@@ -154,11 +154,11 @@ type deleteStep struct {
 	seen     map[any]bool // what is in one of the lists
 }
 
-func (s *deleteStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *deleteStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
+	for _, w := range b.rows() {
 		for _, e := range s.op.Items {
 			v, err := s.x.eval(e, w)
 			if err != nil {
@@ -169,7 +169,7 @@ func (s *deleteStep) push(rows []row) error {
 			}
 		}
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 // add notes something that is to be deleted.

@@ -15,7 +15,7 @@ type countReachStep struct {
 	op     *plan.CountReach
 	search *reachStep // for more rows; it passes them to ends
 	ends   endSet
-	first  []row
+	first  row
 	came   int   // rows; -1 when the number has been passed on
 	walked int64 // what the source has counted
 }
@@ -27,22 +27,27 @@ func newCountReachStep(f flow, op *plan.CountReach) *countReachStep {
 	return s
 }
 
-func (s *countReachStep) push(rows []row) error {
-	rows, s.first, s.came = append(s.first, rows...), nil, s.came+len(rows)
-	if s.came == 1 {
-		s.first = rows
+func (s *countReachStep) push(b batch) error {
+	if s.came += b.n; s.came == 1 {
+		s.first = b.row(0)
 		return nil
 	}
-	return s.search.push(rows)
+	if w := s.first; w != nil {
+		s.first = nil
+		if err := s.search.push(batchOf(w)); err != nil {
+			return err
+		}
+	}
+	return s.search.push(b)
 }
 
 // finish is called again if a bound ends the search and a partial answer is allowed.
 func (s *countReachStep) finish() error {
-	if rows := s.first; len(rows) > 0 {
+	if w := s.first; w != nil {
 		s.first = nil
-		ok, err := s.walk(rows[0])
+		ok, err := s.walk(w)
 		if !ok && err == nil {
-			err = s.search.push(rows)
+			err = s.search.push(batchOf(w))
 		}
 		if err != nil {
 			return err
@@ -87,14 +92,14 @@ type endSet struct {
 	seen map[any]struct{}
 }
 
-func (e *endSet) push(rows []row) error {
+func (e *endSet) push(b batch) error {
 	const endBytes = 40
 	if e.seen == nil {
 		e.seen = map[any]struct{}{}
 	}
 	before := len(e.seen)
-	for _, w := range rows {
-		if to := w[e.op.Reach.To.N]; !e.op.Others || to != w[e.op.Reach.From.N] {
+	for i, to := range b.of(e.op.Reach.To) {
+		if !e.op.Others || to != b.of(e.op.Reach.From)[i] {
 			e.seen[to] = struct{}{}
 		}
 	}

@@ -4,7 +4,9 @@
 //
 //	X1  Everything is read through the read.Reader of the query, which holds its bounds; what a step
 //	    keeps is charged to it.
-//	X2  A step takes and gives batches of up to 1,024 rows; the edges of a batch are one request.
+//	X2  A step takes and gives batches of up to 1,024 rows as columns; the edges of a batch are one
+//	    request. Steps that write, call procedures or enumerate paths take rows out of them.
 //	X3  Properties are fetched where an expression needs them, in batches.
 //	X4  Equal plans on equal snapshots give equal rows in equal order.
+//	X5  A column that is in a batch is not changed, so that batches share columns.
 package exec

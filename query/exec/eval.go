@@ -9,11 +9,6 @@ import (
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// row holds the values of the slots of a part. They are those of query/value; vertices and edges
-// are parts of a *read.Vertex and a *read.EdgeHandle, which read what they carry when it is asked
-// for.
-type row []any
-
 // run is one running part of a query.
 type run struct {
 	r        *read.Reader
@@ -41,13 +36,13 @@ func (x *run) eval(e plan.Expr, w row) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		v, err := value.Property(of, e.Key)
-		if e.Doubts && v != nil {
-			x.r.Note(plan.DoubtProperty, e.Key)
-		}
-		return v, err
+		return x.property(e, of)
 	case *plan.HasLabels:
-		return x.hasLabels(e, w)
+		of, err := x.eval(e.Of, w)
+		if err != nil {
+			return nil, err
+		}
+		return hasLabels(of, e.Labels)
 	case *plan.IsVertex:
 		_, ok := w[e.X.N].(*value.Vertex)
 		return ok, nil
@@ -71,11 +66,7 @@ func (x *run) eval(e plan.Expr, w row) (any, error) {
 }
 
 func (x *run) evalAll(list []plan.Expr, w row) ([]any, error) {
-	return x.evalInto(make([]any, 0, len(list)), list, w)
-}
-
-// evalInto appends the values of expressions.
-func (x *run) evalInto(out []any, list []plan.Expr, w row) ([]any, error) {
+	out := make([]any, 0, len(list))
 	for _, e := range list {
 		v, err := x.eval(e, w)
 		if err != nil {
@@ -95,11 +86,18 @@ func (x *run) param(name string) (any, error) {
 	return v, nil
 }
 
+func (x *run) property(e *plan.Prop, of any) (any, error) {
+	v, err := value.Property(of, e.Key)
+	if e.Doubts && v != nil {
+		x.r.Note(plan.DoubtProperty, e.Key)
+	}
+	return v, err
+}
+
 // hasLabels judges v:Label and r:TYPE.
-func (x *run) hasLabels(e *plan.HasLabels, w row) (any, error) {
-	of, err := x.eval(e.Of, w)
-	if err != nil || of == nil {
-		return nil, err
+func hasLabels(of any, labels *plan.Labels) (any, error) {
+	if of == nil {
+		return nil, nil
 	}
 	if v, ok := read.VertexOf(of); ok {
 		if v.Deleted {
@@ -110,10 +108,10 @@ func (x *run) hasLabels(e *plan.HasLabels, w row) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		return e.Labels.Meets(p), nil
+		return labels.Meets(p), nil
 	}
 	if h, ok := of.(*value.Edge); ok {
-		return e.Labels.MeetsType(h.Type), nil
+		return labels.MeetsType(h.Type), nil
 	}
 	return nil, value.Errorf(value.TypeError, value.InvalidArgumentType,
 		"only nodes and relationships have labels, not %s", value.KindOf(of))
@@ -147,10 +145,14 @@ func (x *run) binary(e *plan.Binary, w row) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.Op == ast.Regex {
+	return x.operate(e.Op, l, r)
+}
+
+func (x *run) operate(op ast.Op, l, r any) (any, error) {
+	if op == ast.Regex {
 		return x.patterns.Matches(l, r)
 	}
-	return value.Operate(e.Op, l, r)
+	return value.Operate(op, l, r)
 }
 
 // logic does not compute the right side where the left one decides.

@@ -13,19 +13,24 @@ type expandStep struct {
 	op *plan.Expand
 }
 
-func (s *expandStep) push(rows []row) error {
+func (s *expandStep) push(b batch) error {
 	spec := graph.ExpandSpec{Out: s.op.Out, In: s.op.In, Types: s.op.Types.Set,
 		Named: s.op.Types.Named}
-	groups, vs := bySource(rows, s.op.From)
+	groups, vs := bySource(b.of(s.op.From))
 	if s.op.Into {
-		spec.Only = targets(rows, s.op.To)
+		spec.Only = targets(b.of(s.op.To))
 		if len(spec.Only) == 0 {
 			return nil
 		}
 	}
+	if s.op.Edge == nil {
+		s.begin(b, s.op.To)
+	} else {
+		s.begin(b, s.op.To, s.op.Edge)
+	}
 	err := s.x.r.Expand(s.x.ctx, vs, spec, func(i int, edges []graph.HalfEdge) error {
-		for _, w := range groups[i] {
-			if err := s.follow(w, vs[i], edges); err != nil {
+		for _, at := range groups[i] {
+			if err := s.follow(at, vs[i], edges); err != nil {
 				return err
 			}
 		}
@@ -37,11 +42,11 @@ func (s *expandStep) push(rows []row) error {
 	return s.flush()
 }
 
-// bySource groups rows by the vertex in a slot. Rows with something else there are left out.
-func bySource(rows []row, from *plan.Slot) (groups [][]row, vs []*read.Vertex) {
-	at := make(map[*read.Vertex]int, len(rows))
-	for _, w := range rows {
-		v, ok := read.VertexOf(w[from.N])
+// bySource groups the rows of a column by their vertex. Rows with something else are left out.
+func bySource(from column) (groups [][]int, vs []*read.Vertex) {
+	at := make(map[*read.Vertex]int, len(from))
+	for row, cell := range from {
+		v, ok := read.VertexOf(cell)
 		if !ok {
 			continue
 		}
@@ -51,47 +56,44 @@ func bySource(rows []row, from *plan.Slot) (groups [][]row, vs []*read.Vertex) {
 			at[v] = i
 			vs, groups = append(vs, v), append(groups, nil)
 		}
-		groups[i] = append(groups[i], w)
+		groups[i] = append(groups[i], row)
 	}
 	return groups, vs
 }
 
-func targets(rows []row, to *plan.Slot) []graph.VertexID {
-	var out []graph.VertexID
-	seen := map[*read.Vertex]bool{}
-	for _, w := range rows {
-		if v, ok := read.VertexOf(w[to.N]); ok && !seen[v] {
-			seen[v] = true
-			out = append(out, v.ID)
-		}
+func targets(to column) []graph.VertexID {
+	_, vs := bySource(to)
+	out := make([]graph.VertexID, len(vs))
+	for i, v := range vs {
+		out[i] = v.ID
 	}
 	return out
 }
 
-func (s *expandStep) follow(w row, from *read.Vertex, edges []graph.HalfEdge) error {
-	s.last = max(s.last, min(len(edges), read.BatchRows))
+func (s *expandStep) follow(at int, from *read.Vertex, edges []graph.HalfEdge) error {
+	s.expect(len(edges))
+	var w row
+	if len(s.op.Unique) > 0 {
+		w = s.trunk.row(at)
+	}
 	for i := range edges {
 		h := &edges[i]
 		if s.op.Out && !h.Out && h.Other == from.ID {
 			continue // an undirected pattern finds a loop once
 		}
 		to := s.x.r.Vertex(h.Other)
-		if s.op.Into && w[s.op.To.N] != any(&to.Vertex) {
+		if s.op.Into && s.trunk.of(s.op.To).at(at) != any(&to.Vertex) {
 			continue
 		}
-		var e *read.EdgeHandle
+		var edge any
 		if s.op.Edge != nil {
-			e = read.HoldEdge(from, to, h)
+			e := read.HoldEdge(from, to, h)
 			if taken(w, s.op.Unique, e) {
 				continue
 			}
+			edge = &e.Edge
 		}
-		out := clone(w)
-		out[s.op.To.N] = &to.Vertex
-		if e != nil {
-			out[s.op.Edge.N] = &e.Edge
-		}
-		if err := s.emit(out); err != nil {
+		if err := s.branch(at, &to.Vertex, edge); err != nil {
 			return err
 		}
 	}
@@ -123,8 +125,8 @@ type endsStep struct {
 	op *plan.Ends
 }
 
-func (s *endsStep) push(rows []row) error {
-	for _, w := range rows {
+func (s *endsStep) push(b batch) error {
+	for _, w := range b.rows() {
 		e, ok := read.EdgeOf(w[s.op.Edge.N])
 		if !ok || s.op.Types != nil && !s.op.Types.MeetsType(e.Type) || taken(w, s.op.Unique, e) {
 			continue

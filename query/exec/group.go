@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"cmp"
+
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/value"
 )
@@ -14,7 +16,6 @@ type aggregateStep struct {
 	groups map[string]*group
 	sorted []*group // in the order in which they came up
 	held   int64
-	args   []any // of the aggregate at hand
 }
 
 type group struct {
@@ -31,46 +32,46 @@ func newAggregateStep(f flow, op *plan.Aggregate) *aggregateStep {
 		groups: map[string]*group{}}
 }
 
-func (s *aggregateStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *aggregateStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	var key []byte
-	keys := make([]any, len(s.op.Keys))
-	for _, w := range rows {
-		key = key[:0]
-		if s.op.Row != nil {
-			key = value.AppendKey(key, w[s.op.Row.N])
-		}
-		for i, k := range s.op.Keys {
-			v, err := s.x.eval(k.Expr, w)
-			if err != nil {
-				return err
-			}
-			keys[i] = v
-			key = value.AppendKey(key, v)
-		}
-		g := s.groups[string(key)]
-		if g == nil {
-			g = s.newGroup(clone(w))
-			for i, k := range s.op.Keys {
-				g.w[k.To.N] = keys[i]
-			}
-			s.groups[string(key)] = g
-			if err := s.charge(int64(2*len(key)) + rowBytes(g.w) + 96); err != nil {
-				return err
-			}
-		}
-		if err := s.add(g, w); err != nil {
-			return err
-		}
+	before := s.held
+	groups, err := s.groupsOf(b)
+	for i := 0; err == nil && i < len(s.op.Aggs); i++ {
+		err = s.add(i, b, groups)
 	}
-	return nil
+	// Only now may the bound end the step: a partial answer has the same rows in all aggregates.
+	return cmp.Or(err, s.x.r.Charge(s.held-before))
 }
 
-func (s *aggregateStep) charge(n int64) error {
-	s.held += n
-	return s.x.r.Charge(n)
+// groupsOf returns the group of each row.
+func (s *aggregateStep) groupsOf(b batch) ([]*group, error) {
+	keys, err := s.x.columns(assigned(s.op.Keys), b)
+	if err != nil {
+		return nil, err
+	}
+	if s.op.Row != nil {
+		keys = append(keys, b.of(s.op.Row))
+	}
+	var key []byte
+	out := make([]*group, b.n)
+	for i := range out {
+		key = key[:0]
+		for _, c := range keys {
+			key = value.AppendKey(key, c.at(i))
+		}
+		if out[i] = s.groups[string(key)]; out[i] != nil {
+			continue
+		}
+		g := s.newGroup(b.row(i))
+		for k, a := range s.op.Keys {
+			g.w[a.To.N] = keys[k].at(i)
+		}
+		s.groups[string(key)], out[i] = g, g
+		s.held += int64(2*len(key)) + rowBytes(g.w) + 96
+	}
+	return out, nil
 }
 
 func (s *aggregateStep) newGroup(w row) *group {
@@ -82,21 +83,21 @@ func (s *aggregateStep) newGroup(w row) *group {
 	return g
 }
 
-func (s *aggregateStep) add(g *group, w row) error {
-	for i := range s.op.Aggs {
-		a := &s.op.Aggs[i]
-		args, err := s.x.evalInto(s.args[:0], a.Args, w)
-		if s.args = args; err != nil {
+// add gives the rows of a batch to aggregate k of their groups.
+func (s *aggregateStep) add(k int, b batch, groups []*group) error {
+	a := &s.op.Aggs[k]
+	cols, err := s.x.columns(a.Args, b)
+	if err != nil {
+		return err
+	}
+	var args []any
+	for i, g := range groups {
+		args = across(args[:0], cols, i)
+		if err := g.state[k].Add(args); err != nil {
 			return err
 		}
-		if err := g.state[i].Add(args); err != nil {
-			return err
-		}
-		if len(args) == 0 || args[0] == nil || !a.Distinct && !a.Fn.Keeps {
-			continue
-		}
-		if err := s.charge(40 + value.Size(args[0])); err != nil {
-			return err
+		if len(args) > 0 && args[0] != nil && (a.Distinct || a.Fn.Keeps) {
+			s.held += 40 + value.Size(args[0])
 		}
 	}
 	return nil
@@ -137,9 +138,9 @@ func (s *aggregateStep) missing() {
 		}
 		return
 	}
-	for _, w := range s.around.rows {
-		if s.groups[string(value.AppendKey(nil, w[s.op.Row.N]))] == nil {
-			s.newGroup(clone(w))
+	for i, number := range s.around.batch.of(s.op.Row) {
+		if s.groups[string(value.AppendKey(nil, number))] == nil {
+			s.newGroup(s.around.batch.row(i))
 		}
 	}
 }

@@ -9,14 +9,14 @@ import (
 )
 
 // prepare fetches what n needs for a batch.
-func (x *run) prepare(rows []row, n *plan.Need) error {
-	if len(n.Edges) > 0 {
-		var edges []*read.EdgeHandle
-		for _, slot := range n.Edges {
-			for _, w := range rows {
-				edges = collectEdges(edges, w[slot])
-			}
+func (x *run) prepare(b batch, n *plan.Need) error {
+	var edges []*read.EdgeHandle
+	for _, slot := range n.Edges {
+		for _, v := range b.cols[slot] {
+			edges = collectEdges(edges, v)
 		}
+	}
+	if len(edges) > 0 {
 		if err := x.r.Fill(x.ctx, edges); err != nil {
 			return err
 		}
@@ -28,14 +28,11 @@ func (x *run) prepare(rows []row, n *plan.Need) error {
 			return err
 		}
 	}
-	if len(n.Vertices) == 0 {
-		return nil
-	}
 	var vs []*read.Vertex
 	for _, slot := range n.Vertices {
-		for _, w := range rows {
-			if vs = collectVertices(vs, w[slot]); len(vs) == 1 {
-				vs = slices.Grow(vs, len(rows)-1)
+		for _, v := range b.cols[slot] {
+			if vs = collectVertices(vs, v); len(vs) == 1 {
+				vs = slices.Grow(vs, b.n-1)
 			}
 		}
 	}

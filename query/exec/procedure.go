@@ -44,11 +44,11 @@ func newProcedureStep(f flow, op *plan.Procedure) (*procedureStep, error) {
 	return &procedureStep{flow: f, op: op, proc: p, need: plan.NeedOf(op.Args...)}, nil
 }
 
-func (s *procedureStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *procedureStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
+	for _, w := range b.rows() {
 		args, err := s.x.evalAll(s.op.Args, w)
 		if err != nil {
 			return err

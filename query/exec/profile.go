@@ -95,16 +95,15 @@ func (p *Profile) between(from, to any, next step) step {
 }
 
 // returned returns a sink that counts what a part of the query returns.
-func (p *Profile) returned(part *plan.Part, sink func([][]read.Value) error) func(
-	[][]read.Value) error {
+func (p *Profile) returned(part *plan.Part, sink func(read.Batch) error) func(read.Batch) error {
 	if p == nil {
 		return sink
 	}
 	f := p.Of(part)
-	return func(rows [][]read.Value) error {
-		f.Rows += int64(len(rows))
+	return func(b read.Batch) error {
+		f.Rows += int64(b.Len())
 		f.Batches++
-		return sink(rows)
+		return sink(b)
 	}
 }
 
@@ -115,13 +114,13 @@ type gauge struct {
 	next     step
 }
 
-func (g *gauge) push(rows []row) error {
+func (g *gauge) push(b batch) error {
 	if g.from != nil {
-		g.from.Rows += int64(len(rows))
+		g.from.Rows += int64(b.n)
 		g.from.Batches++
 	}
 	before := g.profile.turn(g.to)
-	err := g.next.push(rows)
+	err := g.next.push(b)
 	g.profile.turn(before)
 	return err
 }

@@ -34,9 +34,9 @@ func newRepeatStep(f flow, op *plan.Repeat) (*repeatStep, error) {
 	return s, err
 }
 
-func (s *repeatStep) push(rows []row) error {
+func (s *repeatStep) push(b batch) error {
 	var level []*repeated
-	for _, w := range rows {
+	for _, w := range b.rows() {
 		at, ok := w[s.op.From.N].(*value.Vertex)
 		if !ok {
 			continue
@@ -87,7 +87,7 @@ func (s *repeatStep) round(chunk []*repeated) ([]*repeated, error) {
 	if chunk[0].rounds >= s.op.Max {
 		return nil, nil
 	}
-	if err := s.sub.run(in); err != nil {
+	if err := s.sub.run(batchOf(in...)); err != nil {
 		return nil, err
 	}
 	longer := s.longer
@@ -113,8 +113,8 @@ func (s *repeatStep) found(r *repeated) error {
 // repeatEnd is where one repetition leads.
 type repeatEnd repeatStep
 
-func (s *repeatEnd) push(rows []row) error {
-	for _, w := range rows {
+func (s *repeatEnd) push(b batch) error {
+	for _, w := range b.rows() {
 		before := s.before[s.sub.number(w)]
 		path := w[s.op.Round.N].(*value.Path)
 		if len(path.Edges) == 0 || takenAny(before.w, s.op.Unique, path.Edges) {
@@ -167,9 +167,9 @@ func newChooseStep(f flow, op *plan.Choose) (*chooseStep, error) {
 	return s, err
 }
 
-func (s *chooseStep) push(rows []row) error {
+func (s *chooseStep) push(b batch) error {
 	s.found, s.held = nil, 0
-	if err := s.sub.run(rows); err != nil {
+	if err := s.sub.run(b); err != nil {
 		return err
 	}
 	defer func() { s.x.r.Release(s.held) }()
@@ -203,14 +203,14 @@ func (s *chooseStep) push(rows []row) error {
 // chooseEnd is where the steps of a chooseStep lead.
 type chooseEnd chooseStep
 
-func (s *chooseEnd) push(rows []row) error {
-	for _, w := range rows {
+func (s *chooseEnd) push(b batch) error {
+	for _, w := range b.rows() {
+		s.found = append(s.found, w)
 		s.held += rowBytes(w)
 		if err := s.x.r.Charge(rowBytes(w)); err != nil {
 			return err
 		}
 	}
-	s.found = append(s.found, rows...)
 	return nil
 }
 

@@ -13,7 +13,7 @@ type RunOptions struct {
 	Params     map[string]any
 	Env        *value.Env                   // what functions ask of the outside
 	Procedures func(name string) *Procedure // nil if there is none of the name
-	Sink       func(rows [][]read.Value) error
+	Sink       func(read.Batch) error
 	OnBound    func(error) error // nil to go on with a partial answer
 	Profile    *Profile          // nil if nobody asks what the steps take
 }
@@ -27,7 +27,7 @@ func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) er
 	}
 	out := &output{left: r.Limits().MaxRows}
 	if q.Distinct {
-		out.seen = map[string]struct{}{}
+		out.seen = rowSet{}
 	}
 	for _, part := range q.Parts {
 		x := &run{r: r, opts: &opts, ctx: ctx, width: part.Width, profile: opts.Profile, within: part}
@@ -37,7 +37,7 @@ func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) er
 		if err != nil {
 			return err
 		}
-		err = first.push([]row{make(row, part.Width)})
+		err = first.push(nulls(part.Width))
 		if err == errDone {
 			err = nil
 		}
@@ -61,45 +61,30 @@ func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) er
 // output is the last step: it makes values of an answer out of rows.
 type output struct {
 	x     *run
-	sink  func(rows [][]read.Value) error
+	sink  func(read.Batch) error
 	slots []int // none for a query that returns nothing
 	need  *plan.Need
-	left  int                 // rows until the bound
-	seen  map[string]struct{} // for UNION
+	left  int    // rows until the bound
+	seen  rowSet // for UNION
 }
 
-func (o *output) push(rows []row) error {
+func (o *output) push(b batch) error {
 	if len(o.slots) == 0 {
 		return nil
 	}
 	if o.seen != nil {
-		var err error
-		if rows, err = o.fresh(rows); err != nil {
+		var charge int64
+		b, charge = o.seen.add(b, o.slots)
+		if err := o.x.r.Charge(charge); err != nil {
 			return err
 		}
 	}
-	over := len(rows) > o.left
+	over := b.n > o.left
 	if over {
-		rows = rows[:o.left]
+		b = b.where(func(i int) bool { return i < o.left })
 	}
-	if err := o.x.prepare(rows, o.need); err != nil {
-		return err
-	}
-	batch := make([][]read.Value, len(rows))
-	cells := make([]read.Value, len(rows)*len(o.slots))
-	for i, w := range rows {
-		batch[i], cells = cells[:len(o.slots):len(o.slots)], cells[len(o.slots):]
-		for j, slot := range o.slots {
-			v, err := read.Answer(w[slot])
-			if err != nil {
-				return err
-			}
-			batch[i][j] = v
-		}
-	}
-	o.left -= len(rows)
-	if len(batch) > 0 {
-		if err := o.sink(batch); err != nil {
+	if b.n > 0 {
+		if err := o.answer(b); err != nil {
 			return err
 		}
 	}
@@ -111,20 +96,18 @@ func (o *output) push(rows []row) error {
 
 func (o *output) finish() error { return nil }
 
-// fresh drops rows that were there before.
-func (o *output) fresh(rows []row) ([]row, error) {
-	var kept []row
-	var charge int64
-	for _, w := range rows {
-		var key []byte
-		for _, slot := range o.slots {
-			key = value.AppendKey(key, w[slot])
-		}
-		if _, dup := o.seen[string(key)]; !dup {
-			o.seen[string(key)] = struct{}{}
-			charge += int64(len(key)) + 40
-			kept = append(kept, w)
+// answer passes the columns that are returned to the sink.
+func (o *output) answer(b batch) (err error) {
+	if err := o.x.prepare(b, o.need); err != nil {
+		return err
+	}
+	out := make(read.Batch, len(o.slots))
+	for j, slot := range o.slots {
+		c := b.cols[slot]
+		if out[j], err = fill(b.n, func(i int) (any, error) { return read.Answer(c.at(i)) }); err != nil {
+			return err
 		}
 	}
-	return kept, o.x.r.Charge(charge)
+	o.left -= b.n
+	return o.sink(out)
 }

@@ -18,18 +18,19 @@ type seekStep struct {
 	all  *scanStep // for keys that ingest never gives
 }
 
-func (s *seekStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *seekStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
 	type hit struct {
-		w row
-		v *read.Vertex
+		row int
+		v   *read.Vertex
 	}
 	var hits []hit
 	var vs []*read.Vertex
-	for _, w := range rows {
-		values, err := s.x.values(s.op.By, w, s.op.Many)
+	w := make(row, s.x.width)
+	for i := range b.n {
+		values, err := s.x.values(s.op.By, b.load(w, i), s.op.Many)
 		if err != nil {
 			return err
 		}
@@ -45,13 +46,14 @@ func (s *seekStep) push(rows []row) error {
 			if v := s.x.r.Vertex(id); ok && !seen[v] {
 				seen[v] = true
 				vs = append(vs, v)
-				hits = append(hits, hit{w, v})
+				hits = append(hits, hit{i, v})
 			}
 		}
 	}
 	if err := s.x.r.Fetch(s.x.ctx, vs, false); err != nil {
 		return err
 	}
+	s.begin(b, s.op.To)
 	for _, h := range hits {
 		p, err := h.v.Read(false)
 		if err != nil {
@@ -60,9 +62,7 @@ func (s *seekStep) push(rows []row) error {
 		if p.Kind == graph.KindNone || !s.op.Labels.Meets(p) {
 			continue
 		}
-		out := clone(h.w)
-		out[s.op.To.N] = &h.v.Vertex
-		if err := s.emit(out); err != nil {
+		if err := s.branch(h.row, &h.v.Vertex); err != nil {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (s *seekStep) scanAll(w row) error {
 		s.all = newScanStep(flow{x: s.x, next: filter}, &plan.LabelScan{To: s.op.To,
 			Labels: s.op.Labels}, nil)
 	}
-	return s.all.push([]row{clone(w)})
+	return s.all.push(batchOf(w))
 }
 
 // values computes what an index is asked for: a value, or those of a list, each once. Null matches
@@ -105,11 +105,12 @@ func (x *run) values(e plan.Expr, w row, many bool) ([]any, error) {
 	if err != nil || v == nil {
 		return nil, err
 	}
-	list := []any{v}
-	if many {
-		if list, _, err = value.Elements(v); err != nil {
-			return nil, err
-		}
+	if !many {
+		return []any{v}, nil
+	}
+	list, _, err := value.Elements(v)
+	if err != nil {
+		return nil, err
 	}
 	var out []any
 	seen := map[string]bool{}
@@ -146,12 +147,13 @@ func newScanStep(f flow, op *plan.LabelScan, index *plan.IndexScan) *scanStep {
 	return s
 }
 
-func (s *scanStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *scanStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
-		if err := s.row(w, len(rows) == 1 && !s.asked); err != nil {
+	s.begin(b, s.op.To)
+	for i := range b.n {
+		if err := s.row(i, b.n == 1 && !s.asked); err != nil {
 			return err
 		}
 	}
@@ -160,12 +162,13 @@ func (s *scanStep) push(rows []row) error {
 }
 
 // row scans for one row; a single row needs no cache.
-func (s *scanStep) row(w row, single bool) error {
-	specs, err := s.specs(w)
+func (s *scanStep) row(at int, single bool) error {
+	specs, err := s.specs(s.trunk.row(at))
 	if err != nil {
 		return err
 	}
 	emit := func(vs []*read.Vertex) error {
+		s.expect(len(vs))
 		for _, v := range vs {
 			p, err := v.Read(false)
 			if err != nil {
@@ -174,9 +177,7 @@ func (s *scanStep) row(w row, single bool) error {
 			if !s.op.Labels.Meets(p) || s.other != nil && !sameRepo(p, s.other) {
 				continue
 			}
-			out := clone(w)
-			out[s.op.To.N] = &v.Vertex
-			if err := s.emit(out); err != nil {
+			if err := s.branch(at, &v.Vertex); err != nil {
 				return err
 			}
 		}
@@ -419,10 +420,11 @@ type countStep struct {
 	op *plan.CountScan
 }
 
-func (s *countStep) push(rows []row) error {
+func (s *countStep) push(b batch) error {
 	scan := newScanStep(s.flow, &plan.LabelScan{Labels: s.op.Labels, Repo: s.op.Repo}, nil)
-	for _, w := range rows {
-		specs, err := scan.specs(w)
+	totals := make(column, b.n)
+	for at := range totals {
+		specs, err := scan.specs(b.row(at))
 		if err != nil {
 			return err
 		}
@@ -434,9 +436,10 @@ func (s *countStep) push(rows []row) error {
 			}
 			total += n
 		}
-		w[s.op.To.N] = total
+		totals[at] = total
 	}
-	return s.next.push(rows)
+	b.cols[s.op.To.N] = totals
+	return s.pass(b)
 }
 
 // count counts what one index finds. Where that needs a look at the vertices, few are there: those

@@ -22,10 +22,11 @@ func newShortestStep(f flow, op *plan.Shortest) *shortestStep {
 		Types: op.Types})}
 }
 
-func (s *shortestStep) push(rows []row) error {
-	for _, w := range rows {
-		from, ok := read.VertexOf(w[s.op.From.N])
-		to, ok2 := read.VertexOf(w[s.op.To.N])
+func (s *shortestStep) push(b batch) error {
+	s.begin(b, s.op.Edges)
+	for at := range b.n {
+		from, ok := read.VertexOf(b.of(s.op.From).at(at))
+		to, ok2 := read.VertexOf(b.of(s.op.To).at(at))
 		if !ok || !ok2 {
 			continue
 		}
@@ -39,9 +40,7 @@ func (s *shortestStep) push(rows []row) error {
 			for i, e := range path {
 				edges[i] = &e.Edge
 			}
-			out := clone(w)
-			out[s.op.Edges.N] = edges
-			if err := s.emit(out); err != nil {
+			if err := s.branch(at, edges); err != nil {
 				return err
 			}
 		}

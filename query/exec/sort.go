@@ -12,6 +12,7 @@ import (
 type sortStep struct {
 	flow
 	op   *plan.Sort
+	keys []plan.Expr
 	need *plan.Need
 	keep int64 // rows that are needed; -1: all
 	heap sortHeap
@@ -28,12 +29,11 @@ type sortRow struct {
 
 func newSortStep(f flow, op *plan.Sort) (*sortStep, error) {
 	s := &sortStep{flow: f, op: op, keep: -1}
-	var exprs []plan.Expr
 	for _, k := range op.Keys {
-		exprs = append(exprs, k.Expr)
+		s.keys = append(s.keys, k.Expr)
 		s.heap.desc = append(s.heap.desc, k.Desc)
 	}
-	s.need = plan.NeedOf(exprs...)
+	s.need = plan.NeedOf(s.keys...)
 	if op.Limit == nil {
 		return s, nil
 	}
@@ -50,25 +50,25 @@ func newSortStep(f flow, op *plan.Sort) (*sortStep, error) {
 	return s, nil
 }
 
-func (s *sortStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *sortStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
-		r := &sortRow{w: w, keys: make([]any, len(s.op.Keys)), seq: s.seq}
+	keys, err := s.x.columns(s.keys, b)
+	if err != nil {
+		return err
+	}
+	next := &sortRow{}
+	for i := range b.n {
+		r := next
+		r.keys, r.seq = across(r.keys[:0], keys, i), s.seq
 		s.seq++
-		for i, k := range s.op.Keys {
-			v, err := s.x.eval(k.Expr, w)
-			if err != nil {
-				return err
-			}
-			r.keys[i] = v
-		}
 		if s.keep == 0 || s.keep > 0 && int64(len(s.heap.rows)) == s.keep &&
 			s.heap.compare(r, s.heap.rows[0]) >= 0 {
 			continue
 		}
-		charge := rowBytes(w) + int64(len(r.keys))*16 + 64
+		r.w, next = b.row(i), &sortRow{}
+		charge := rowBytes(r.w) + int64(len(r.keys))*16 + 64
 		if s.keep > 0 && int64(len(s.heap.rows)) == s.keep {
 			charge -= rowBytes(s.heap.rows[0].w) + int64(len(r.keys))*16 + 64
 			s.heap.rows[0] = r

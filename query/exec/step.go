@@ -6,15 +6,14 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/plan"
-	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // step is a running step: it takes batches of rows and pushes what it makes of them to the next
-// step. Whoever pushes a row gives it away.
+// step. Whoever pushes a batch gives it away.
 type step interface {
-	// push takes a batch. errDone says that no more rows are wanted.
-	push(rows []row) error
+	// push takes a batch of at least one row. errDone says that no more rows are wanted.
+	push(b batch) error
 	// finish says that there are no more rows; the step passes on what it held back and is as it was
 	// before the first row: a subquery begins anew with the next batch around it.
 	finish() error
@@ -22,49 +21,6 @@ type step interface {
 
 // errDone ends the reading of a query that has all its rows.
 var errDone = errors.New("done")
-
-// flow collects rows for the next step.
-type flow struct {
-	x    *run
-	next step
-	rows []row
-	last int // how many rows went on together; the next ones may be as many
-}
-
-// emit adds a row and pushes a full batch.
-func (f *flow) emit(w row) error {
-	if f.rows == nil {
-		f.rows = make([]row, 0, max(f.last, 4))
-	}
-	f.rows = append(f.rows, w)
-	if len(f.rows) < read.BatchRows {
-		return nil
-	}
-	return f.flush()
-}
-
-// flush pushes what there is. Steps that read nothing learn here that the query has no more time.
-func (f *flow) flush() error {
-	if len(f.rows) == 0 {
-		return nil
-	}
-	if _, err := f.x.r.Live(f.x.ctx); err != nil {
-		return err
-	}
-	rows := f.rows
-	f.rows, f.last = nil, len(rows)
-	return f.next.push(rows)
-}
-
-// finish pushes what there is and ends the next step. That nobody wants more is no error here.
-func (f *flow) finish() error {
-	if err := f.flush(); err != nil && err != errDone {
-		return err
-	}
-	return f.next.finish()
-}
-
-func clone(w row) row { return slices.Clone(w) }
 
 // build makes the chain of steps that ends in last.
 func (x *run) build(ops []plan.Op, last step) (step, error) {
@@ -174,31 +130,21 @@ type filterStep struct {
 	need  *plan.Need
 }
 
-func (s *filterStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *filterStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	kept := make([]row, 0, len(rows))
-	for _, w := range rows {
-		keep := true
-		for _, c := range s.conds {
-			v, err := s.x.holds(c, w)
-			if err != nil {
-				return err
-			}
-			if v != true {
-				keep = false
-				break
-			}
+	for _, c := range s.conds {
+		holds, err := s.x.column(c, b)
+		for i := 0; err == nil && i < len(holds); i++ {
+			_, err = value.Truth(holds[i], "a condition")
 		}
-		if keep {
-			kept = append(kept, w)
+		if err != nil {
+			return err
 		}
+		b = b.where(func(i int) bool { return holds.at(i) == true })
 	}
-	if len(kept) == 0 {
-		return nil
-	}
-	return s.next.push(kept)
+	return s.pass(b)
 }
 
 // pathStep puts paths together.
@@ -207,11 +153,13 @@ type pathStep struct {
 	op *plan.MakePath
 }
 
-func (s *pathStep) push(rows []row) error {
-	for _, w := range rows {
-		w[s.op.To.N] = makePath(w, s.op)
+func (s *pathStep) push(b batch) error {
+	paths, w := make(column, b.n), make(row, s.x.width)
+	for i := range paths {
+		paths[i] = makePath(b.load(w, i), s.op)
 	}
-	return s.next.push(rows)
+	b.cols[s.op.To.N] = paths
+	return s.pass(b)
 }
 
 // makePath walks the edges from the start of a path; nil if a part of it is null.
@@ -252,24 +200,18 @@ type projectStep struct {
 	need  *plan.Need
 }
 
-func (s *projectStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *projectStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	values := make([]any, len(s.items))
-	for _, w := range rows {
-		for i, a := range s.items {
-			v, err := s.x.eval(a.Expr, w)
-			if err != nil {
-				return err
-			}
-			values[i] = v
-		}
-		for i, a := range s.items {
-			w[a.To.N] = values[i]
-		}
+	values, err := s.x.columns(assigned(s.items), b)
+	if err != nil {
+		return err
 	}
-	return s.next.push(rows)
+	for i, a := range s.items {
+		b.cols[a.To.N] = values[i]
+	}
+	return s.pass(b)
 }
 
 // unwindStep makes a row of each element of a list. Null has none; what is no list counts as its
@@ -280,12 +222,14 @@ type unwindStep struct {
 	need *plan.Need
 }
 
-func (s *unwindStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *unwindStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
-		v, err := s.x.eval(s.op.List, w)
+	s.begin(b, s.op.To)
+	w := make(row, s.x.width)
+	for i := range b.n { // lists may be long: one at a time
+		v, err := s.x.eval(s.op.List, b.load(w, i))
 		if err != nil {
 			return err
 		}
@@ -294,9 +238,7 @@ func (s *unwindStep) push(rows []row) error {
 			list = []any{v}
 		}
 		for _, e := range list {
-			out := clone(w)
-			out[s.op.To.N] = e
-			if err := s.emit(out); err != nil {
+			if err := s.branch(i, e); err != nil {
 				return err
 			}
 		}
@@ -311,8 +253,8 @@ type counts struct {
 	of  map[int64]int64
 }
 
-// next returns how many rows came before w.
-func (c *counts) next(w row) int64 {
+// next returns how many rows came before one of a batch.
+func (c *counts) next(b batch, at int) int64 {
 	if c.row == nil {
 		c.all++
 		return c.all - 1
@@ -320,7 +262,7 @@ func (c *counts) next(w row) int64 {
 	if c.of == nil {
 		c.of = map[int64]int64{}
 	}
-	i := w[c.row.N].(int64)
+	i := b.of(c.row)[at].(int64)
 	c.of[i]++
 	return c.of[i] - 1
 }
@@ -334,12 +276,8 @@ type skipStep struct {
 	n      int64
 }
 
-func (s *skipStep) push(rows []row) error {
-	rows = slices.DeleteFunc(rows, func(w row) bool { return s.counts.next(w) < s.n })
-	if len(rows) == 0 {
-		return nil
-	}
-	return s.next.push(rows)
+func (s *skipStep) push(b batch) error {
+	return s.pass(b.where(func(i int) bool { return s.counts.next(b, i) >= s.n }))
 }
 
 func (s *skipStep) finish() error {
@@ -354,12 +292,9 @@ type limitStep struct {
 	n      int64
 }
 
-func (s *limitStep) push(rows []row) error {
-	rows = slices.DeleteFunc(rows, func(w row) bool { return s.counts.next(w) >= s.n })
-	if len(rows) > 0 {
-		if err := s.next.push(rows); err != nil {
-			return err
-		}
+func (s *limitStep) push(b batch) error {
+	if err := s.pass(b.where(func(i int) bool { return s.counts.next(b, i) < s.n })); err != nil {
+		return err
 	}
 	if s.counts.row == nil && s.counts.all >= s.n {
 		return errDone
@@ -375,48 +310,56 @@ func (s *limitStep) finish() error {
 // distinctStep keeps the first of equal rows.
 type distinctStep struct {
 	flow
-	slots []*plan.Slot
-	seen  map[string]struct{}
-	key   []byte
+	slots []int
+	seen  rowSet
 	held  int64
 }
 
 // newDistinctStep compares the slots; row, if not nil, is compared too.
 func newDistinctStep(f flow, slots []*plan.Slot, row *plan.Slot) *distinctStep {
+	s := &distinctStep{flow: f, seen: rowSet{}}
 	if row != nil {
-		slots = append([]*plan.Slot{row}, slots...)
+		s.slots = append(s.slots, row.N)
 	}
-	return &distinctStep{flow: f, slots: slots, seen: map[string]struct{}{}}
+	for _, slot := range slots {
+		s.slots = append(s.slots, slot.N)
+	}
+	return s
 }
 
-func (s *distinctStep) push(rows []row) error {
-	kept := make([]row, 0, len(rows))
-	var charge int64
-	for _, w := range rows {
-		s.key = s.key[:0]
-		for _, slot := range s.slots {
-			s.key = value.AppendKey(s.key, w[slot.N])
-		}
-		if _, dup := s.seen[string(s.key)]; dup {
-			continue
-		}
-		s.seen[string(s.key)] = struct{}{}
-		charge += int64(len(s.key)) + 40
-		kept = append(kept, w)
-	}
+func (s *distinctStep) push(b batch) error {
+	b, charge := s.seen.add(b, s.slots)
 	s.held += charge
 	if err := s.x.r.Charge(charge); err != nil {
 		return err
 	}
-	if len(kept) == 0 {
-		return nil
-	}
-	return s.next.push(kept)
+	return s.pass(b)
 }
 
 func (s *distinctStep) finish() error {
-	s.seen = map[string]struct{}{}
+	s.seen = rowSet{}
 	s.x.r.Release(s.held)
 	s.held = 0
 	return s.flow.finish()
+}
+
+// rowSet has rows by their keys.
+type rowSet map[string]struct{}
+
+// add returns the rows whose values in some slots are new, and how many bytes they take in the set.
+func (set rowSet) add(b batch, slots []int) (fresh batch, bytes int64) {
+	var key []byte
+	fresh = b.where(func(i int) bool {
+		key = key[:0]
+		for _, slot := range slots {
+			key = value.AppendKey(key, b.cols[slot].at(i))
+		}
+		_, had := set[string(key)]
+		if !had {
+			set[string(key)] = struct{}{}
+			bytes += int64(len(key)) + 40
+		}
+		return !had
+	})
+	return fresh, bytes
 }

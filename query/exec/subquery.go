@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"slices"
-
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/value"
 )
@@ -13,7 +11,7 @@ type body struct {
 	x     *run
 	op    *plan.Body
 	parts []step
-	rows  []row // the batch
+	batch batch // at hand
 }
 
 // newBody builds the steps of a subquery; they lead to end.
@@ -38,19 +36,16 @@ func (x *run) newBody(op *plan.Body, end step) (*body, error) {
 	return b, nil
 }
 
-// run runs all parts for a batch. The rows stay with the caller.
-func (b *body) run(rows []row) error {
-	b.rows = rows
-	for i, w := range rows {
-		w[b.op.Row.N] = int64(i)
+// run runs all parts for a batch, which stays with the caller.
+func (b *body) run(in batch) error {
+	numbers := make(column, in.n)
+	for i := range numbers {
+		numbers[i] = int64(i)
 	}
+	in.cols[b.op.Row.N], b.batch = numbers, in
 	for i, part := range b.parts {
 		if i < len(b.op.Parts) {
-			in := make([]row, len(rows))
-			for j, w := range rows {
-				in[j] = clone(w)
-			}
-			if err := part.push(in); err != nil {
+			if err := part.push(in.shared()); err != nil {
 				return err
 			}
 		}
@@ -64,7 +59,7 @@ func (b *body) run(rows []row) error {
 // bodyEnd passes on the rows of a part, but not its end.
 type bodyEnd flow
 
-func (e *bodyEnd) push(rows []row) error { return e.next.push(rows) }
+func (e *bodyEnd) push(b batch) error { return e.next.push(b) }
 
 func (e *bodyEnd) finish() error { return nil }
 
@@ -86,33 +81,26 @@ func newOptionalStep(f flow, op *plan.Optional) (*optionalStep, error) {
 	return s, err
 }
 
-func (s *optionalStep) push(rows []row) error {
-	s.matched = make([]bool, len(rows))
-	if err := s.sub.run(rows); err != nil {
+func (s *optionalStep) push(b batch) error {
+	s.matched = make([]bool, b.n)
+	if err := s.sub.run(b); err != nil {
 		return err
 	}
-	for i, w := range rows {
-		if s.matched[i] {
-			continue
-		}
-		for _, slot := range s.op.Nulls {
-			w[slot.N] = nil
-		}
-		if err := s.emit(w); err != nil {
-			return err
-		}
+	b = b.where(func(i int) bool { return !s.matched[i] })
+	for _, slot := range s.op.Nulls {
+		b.cols[slot.N] = nil
 	}
-	return s.flush()
+	return s.pass(b)
 }
 
 // optionalEnd is where the steps of an optionalStep lead.
 type optionalEnd optionalStep
 
-func (s *optionalEnd) push(rows []row) error {
-	for _, w := range rows {
-		s.matched[s.sub.number(w)] = true
+func (s *optionalEnd) push(b batch) error {
+	for _, number := range b.of(s.op.Body.Row) {
+		s.matched[number.(int64)] = true
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 func (s *optionalEnd) finish() error { return nil }
@@ -131,30 +119,28 @@ func newCallStep(f flow, op *plan.CallQuery) (*callStep, error) {
 	return s, err
 }
 
-func (s *callStep) push(rows []row) error {
-	size := len(rows)
+func (s *callStep) push(b batch) (err error) {
 	if s.op.Writes { // a row sees what the subquery did for those before it
-		size = 1
-	}
-	for part := range slices.Chunk(rows, size) {
-		if err := s.sub.run(part); err != nil {
-			return err
+		for i := 0; err == nil && i < b.n; i++ {
+			err = s.sub.run(batchOf(b.row(i)))
 		}
+	} else {
+		err = s.sub.run(b)
 	}
-	if !s.op.Unit {
-		return nil
+	if err != nil || !s.op.Unit {
+		return err
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 // callEnd is where the steps of a callStep lead.
 type callEnd callStep
 
-func (s *callEnd) push(rows []row) error {
+func (s *callEnd) push(b batch) error {
 	if s.op.Unit {
 		return nil
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 func (s *callEnd) finish() error { return nil }
@@ -179,49 +165,47 @@ func newCollectStep(f flow, op *plan.Collect) (*collectStep, error) {
 	return s, err
 }
 
-func (s *collectStep) push(rows []row) error {
-	s.count, s.lists = make([]int64, len(rows)), make([][]any, len(rows))
-	if err := s.sub.run(rows); err != nil {
+func (s *collectStep) push(b batch) error {
+	s.count, s.lists = make([]int64, b.n), make([][]any, b.n)
+	if err := s.sub.run(b); err != nil {
 		return err
 	}
-	for i, w := range rows {
+	found := make(column, b.n)
+	b.cols[s.op.To.N] = found
+	for i := range found {
 		switch s.op.Mode {
 		case plan.CollectExists:
-			w[s.op.To.N] = s.count[i] > 0
+			found[i] = s.count[i] > 0
 		case plan.CollectCount:
-			w[s.op.To.N] = s.count[i]
+			found[i] = s.count[i]
 		case plan.CollectList:
-			w[s.op.To.N] = append([]any{}, s.lists[i]...)
+			found[i] = append([]any{}, s.lists[i]...)
 		}
 	}
-	return s.next.push(rows)
+	return s.pass(b)
 }
 
 // collectEnd is where the steps of a collectStep lead.
 type collectEnd collectStep
 
-func (s *collectEnd) push(rows []row) error {
-	if s.op.Mode == plan.CollectList {
-		if err := s.x.prepare(rows, s.need); err != nil {
-			return err
+func (s *collectEnd) push(b batch) error {
+	numbers := b.of(s.op.Body.Row)
+	if s.op.Mode != plan.CollectList {
+		for _, number := range numbers {
+			s.count[number.(int64)]++
 		}
+		return nil
 	}
-	for _, w := range rows {
-		i := s.sub.number(w)
-		s.count[i]++
-		if s.op.Mode != plan.CollectList {
-			continue
-		}
-		v, err := s.x.eval(s.op.Yield, w)
-		if err != nil {
-			return err
-		}
-		if err := s.x.r.Charge(24 + value.Size(v)); err != nil {
-			return err
-		}
-		s.lists[i] = append(s.lists[i], v)
+	if err := s.x.prepare(b, s.need); err != nil {
+		return err
 	}
-	return nil
+	values, err := s.x.column(s.op.Yield, b)
+	for i := 0; err == nil && i < b.n; i++ {
+		list := &s.lists[numbers[i].(int64)]
+		*list = append(*list, values.at(i))
+		err = s.x.r.Charge(24 + value.Size(values.at(i)))
+	}
+	return err
 }
 
 func (s *collectEnd) finish() error { return nil }
@@ -233,8 +217,8 @@ type elementSteps struct {
 }
 
 // push keeps the row that the steps have completed.
-func (s *elementSteps) push(rows []row) error {
-	s.out = rows[0]
+func (s *elementSteps) push(b batch) error {
+	s.out = b.row(0)
 	return nil
 }
 
@@ -257,7 +241,7 @@ func (x *run) elementValue(e *plan.Steps, w row) (any, error) {
 		}
 		x.steps[e] = s
 	}
-	if err := s.first.push([]row{clone(w)}); err != nil {
+	if err := s.first.push(batchOf(w)); err != nil {
 		return nil, err
 	}
 	return x.eval(e.Value, s.out)

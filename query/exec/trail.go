@@ -31,12 +31,12 @@ const (
 	trailBytes = 144
 )
 
-func (s *trailStep) push(rows []row) error {
-	groups, vs := bySource(rows, s.op.From)
+func (s *trailStep) push(b batch) error {
+	groups, vs := bySource(b.of(s.op.From))
 	var level []*trail
 	for i, v := range vs {
-		for _, w := range groups[i] {
-			t := &trail{w: w, at: v}
+		for _, at := range groups[i] {
+			t := &trail{w: b.row(at), at: v}
 			level = append(level, t)
 			if s.op.Min > 0 {
 				continue
@@ -182,13 +182,14 @@ const reachGroup = 64
 
 // search is one breadth-first search.
 type search struct {
-	rows     []row
+	rows     []int // of the batch at hand
 	seen     map[*read.Vertex]struct{}
 	frontier []*read.Vertex
 }
 
-func (s *reachStep) push(rows []row) error {
-	groups, vs := bySource(rows, s.op.From)
+func (s *reachStep) push(b batch) error {
+	groups, vs := bySource(b.of(s.op.From))
+	s.begin(b, s.op.To)
 	if len(vs) == 1 { // several searches take turns, and rows have an order
 		if ok, err := s.walk(groups[0], vs[0]); err != nil {
 			return err
@@ -212,7 +213,7 @@ func (s *reachStep) push(rows []row) error {
 }
 
 // walk leaves a search to the source, if it can walk.
-func (s *reachStep) walk(rows []row, from *read.Vertex) (ok bool, err error) {
+func (s *reachStep) walk(rows []int, from *read.Vertex) (ok bool, err error) {
 	q := &search{rows: rows}
 	begun := s.op.Min > 0
 	begin := func() error {
@@ -296,13 +297,11 @@ func (s *reachStep) grow(q *search) error {
 }
 
 func (s *reachStep) found(q *search, v *read.Vertex) error {
-	for _, w := range q.rows {
-		if s.op.Into && w[s.op.To.N] != any(&v.Vertex) {
+	for _, at := range q.rows {
+		if s.op.Into && s.trunk.of(s.op.To).at(at) != any(&v.Vertex) {
 			continue
 		}
-		out := clone(w)
-		out[s.op.To.N] = &v.Vertex
-		if err := s.emit(out); err != nil {
+		if err := s.branch(at, &v.Vertex); err != nil {
 			return err
 		}
 	}

@@ -35,7 +35,8 @@ type gateStep struct {
 	held  int64
 }
 
-func (s *gateStep) push(rows []row) error {
+func (s *gateStep) push(b batch) error {
+	rows := b.rows()
 	var charge int64
 	for _, w := range rows {
 		charge += rowBytes(w)
@@ -52,7 +53,7 @@ func (s *gateStep) finish() error {
 		s.x.rely(rows)
 	}
 	for part := range slices.Chunk(rows, read.BatchRows) {
-		if err := s.next.push(part); err == errDone {
+		if err := s.next.push(batchOf(part...)); err == errDone {
 			break
 		} else if err != nil {
 			return err
@@ -104,16 +105,17 @@ func creationExprs(op *plan.Create) []plan.Expr {
 	return out
 }
 
-func (s *createStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *createStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
+	rows := b.rows()
 	for _, w := range rows {
 		if err := s.x.create(s.op, w); err != nil {
 			return err
 		}
 	}
-	return s.next.push(rows)
+	return s.pass(batchOf(rows...))
 }
 
 // create makes for a row what op says.
@@ -231,11 +233,11 @@ func newMergeStep(f flow, op *plan.Merge) (*mergeStep, error) {
 	return s, err
 }
 
-func (s *mergeStep) push(rows []row) error {
-	if err := s.x.prepare(rows, s.need); err != nil {
+func (s *mergeStep) push(b batch) error {
+	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	for _, w := range rows {
+	for _, w := range b.rows() {
 		if err := s.merge(w); err != nil {
 			return err
 		}
@@ -249,7 +251,7 @@ func (s *mergeStep) merge(w row) error {
 	}
 	s.found = nil
 	s.x.r.Draft.Record()
-	if err := s.sub.run([]row{w}); err != nil {
+	if err := s.sub.run(batchOf(w)); err != nil {
 		return err
 	}
 	s.x.r.Draft.Recorded(len(s.found) == 0)
@@ -294,8 +296,8 @@ func (s *mergeStep) noNulls(w row) error {
 // mergeEnd is where the steps of a mergeStep lead.
 type mergeEnd mergeStep
 
-func (s *mergeEnd) push(rows []row) error {
-	s.found = append(s.found, rows...)
+func (s *mergeEnd) push(b batch) error {
+	s.found = append(s.found, b.rows()...)
 	return nil
 }
 

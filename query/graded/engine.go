@@ -121,8 +121,8 @@ func (r *result) Header(columns []string) error {
 }
 
 // Rows implements query.Sink.
-func (r *result) Rows(rows [][]query.Value) error {
-	for _, w := range rows {
+func (r *result) Rows(b query.Batch) error {
+	for _, w := range b.Rows() {
 		out := make([]any, len(w))
 		for i, v := range w {
 			out[i] = r.value(v)

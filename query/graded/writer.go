@@ -53,8 +53,10 @@ func (w *Writer) Run(text string, params map[string]any) (*tck.Result, error) {
 	if err := w.graph.Commit(written.Part); err != nil {
 		return nil, err
 	}
-	if err := out.Rows(written.Rows); err != nil {
-		return nil, err
+	for _, b := range written.Batches {
+		if err := out.Rows(b); err != nil {
+			return nil, err
+		}
 	}
 	out.Columns = written.Columns
 	return &out.Result, nil

@@ -57,6 +57,38 @@ type Path struct {
 // *Symbol, *Edge, *Path, temporal.Instant or temporal.Duration.
 type Value = any
 
+// Batch is some rows of an answer, column by column: Batch[column][row].
+type Batch [][]Value
+
+// Len returns how many rows there are.
+func (b Batch) Len() int {
+	if len(b) == 0 {
+		return 0
+	}
+	return len(b[0])
+}
+
+// Slice returns the rows from one position up to another.
+func (b Batch) Slice(from, to int) Batch {
+	out := make(Batch, len(b))
+	for j, column := range b {
+		out[j] = column[from:to]
+	}
+	return out
+}
+
+// Rows returns the values row by row.
+func (b Batch) Rows() [][]Value {
+	out := make([][]Value, b.Len())
+	for i := range out {
+		out[i] = make([]Value, len(b))
+		for j, column := range b {
+			out[i][j] = column[i]
+		}
+	}
+	return out
+}
+
 // Symbol returns v as it stands in an answer. Its properties must have been fetched.
 func (r *Reader) Symbol(v *Vertex) *Symbol {
 	s := &Symbol{Vertex: graph.Vertex{ID: v.ID}}

@@ -2455,10 +2455,75 @@ func (x *Header) GetTimestamp() uint64 {
 	return 0
 }
 
-// Rows is a batch of rows.
+// Column has the values of one column for the rows of a batch, in one of its lists.
+type Column struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If all of them are strings.
+	Strings []string `protobuf:"bytes,1,rep,name=strings,proto3" json:"strings,omitempty"`
+	// If all are integers.
+	Ints []int64 `protobuf:"zigzag64,2,rep,packed,name=ints,proto3" json:"ints,omitempty"`
+	// Else.
+	Values        []*Value `protobuf:"bytes,3,rep,name=values,proto3" json:"values,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Column) Reset() {
+	*x = Column{}
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Column) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Column) ProtoMessage() {}
+
+func (x *Column) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Column.ProtoReflect.Descriptor instead.
+func (*Column) Descriptor() ([]byte, []int) {
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Column) GetStrings() []string {
+	if x != nil {
+		return x.Strings
+	}
+	return nil
+}
+
+func (x *Column) GetInts() []int64 {
+	if x != nil {
+		return x.Ints
+	}
+	return nil
+}
+
+func (x *Column) GetValues() []*Value {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
+// Rows is a batch of rows, column by column.
 type Rows struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Rows  []*ListValue           `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
+	// Those of the header; all are equally long.
+	Columns []*Column `protobuf:"bytes,3,rep,name=columns,proto3" json:"columns,omitempty"`
 	// To go on behind these rows if the stream breaks off; empty: it cannot be.
 	ResumeToken   []byte `protobuf:"bytes,2,opt,name=resume_token,json=resumeToken,proto3" json:"resume_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2467,7 +2532,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[24]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2479,7 +2544,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[24]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2492,12 +2557,12 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{24}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{25}
 }
 
-func (x *Rows) GetRows() []*ListValue {
+func (x *Rows) GetColumns() []*Column {
 	if x != nil {
-		return x.Rows
+		return x.Columns
 	}
 	return nil
 }
@@ -2519,7 +2584,7 @@ type ExplainRequest struct {
 
 func (x *ExplainRequest) Reset() {
 	*x = ExplainRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[25]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2531,7 +2596,7 @@ func (x *ExplainRequest) String() string {
 func (*ExplainRequest) ProtoMessage() {}
 
 func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[25]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2544,7 +2609,7 @@ func (x *ExplainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainRequest.ProtoReflect.Descriptor instead.
 func (*ExplainRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{25}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ExplainRequest) GetQuery() string {
@@ -2564,7 +2629,7 @@ type ExplainResponse struct {
 
 func (x *ExplainResponse) Reset() {
 	*x = ExplainResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[26]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2576,7 +2641,7 @@ func (x *ExplainResponse) String() string {
 func (*ExplainResponse) ProtoMessage() {}
 
 func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[26]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2589,7 +2654,7 @@ func (x *ExplainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainResponse.ProtoReflect.Descriptor instead.
 func (*ExplainResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{26}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ExplainResponse) GetPlan() string {
@@ -2612,7 +2677,7 @@ type SymbolRef struct {
 
 func (x *SymbolRef) Reset() {
 	*x = SymbolRef{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[27]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2624,7 +2689,7 @@ func (x *SymbolRef) String() string {
 func (*SymbolRef) ProtoMessage() {}
 
 func (x *SymbolRef) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[27]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2637,7 +2702,7 @@ func (x *SymbolRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SymbolRef.ProtoReflect.Descriptor instead.
 func (*SymbolRef) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{27}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SymbolRef) GetSymbol() string {
@@ -2665,7 +2730,7 @@ type GetSymbolRequest struct {
 
 func (x *GetSymbolRequest) Reset() {
 	*x = GetSymbolRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[28]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2677,7 +2742,7 @@ func (x *GetSymbolRequest) String() string {
 func (*GetSymbolRequest) ProtoMessage() {}
 
 func (x *GetSymbolRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[28]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2690,7 +2755,7 @@ func (x *GetSymbolRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSymbolRequest.ProtoReflect.Descriptor instead.
 func (*GetSymbolRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{28}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *GetSymbolRequest) GetRef() *SymbolRef {
@@ -2718,7 +2783,7 @@ type GetSymbolResponse struct {
 
 func (x *GetSymbolResponse) Reset() {
 	*x = GetSymbolResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[29]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2730,7 +2795,7 @@ func (x *GetSymbolResponse) String() string {
 func (*GetSymbolResponse) ProtoMessage() {}
 
 func (x *GetSymbolResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[29]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2743,7 +2808,7 @@ func (x *GetSymbolResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSymbolResponse.ProtoReflect.Descriptor instead.
 func (*GetSymbolResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{29}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *GetSymbolResponse) GetSymbol() *Symbol {
@@ -2775,7 +2840,7 @@ type SearchSymbolsRequest struct {
 
 func (x *SearchSymbolsRequest) Reset() {
 	*x = SearchSymbolsRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[30]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2787,7 +2852,7 @@ func (x *SearchSymbolsRequest) String() string {
 func (*SearchSymbolsRequest) ProtoMessage() {}
 
 func (x *SearchSymbolsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[30]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2800,7 +2865,7 @@ func (x *SearchSymbolsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchSymbolsRequest.ProtoReflect.Descriptor instead.
 func (*SearchSymbolsRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{30}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SearchSymbolsRequest) GetText() string {
@@ -2849,7 +2914,7 @@ type SearchSymbolsResponse struct {
 
 func (x *SearchSymbolsResponse) Reset() {
 	*x = SearchSymbolsResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[31]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2861,7 +2926,7 @@ func (x *SearchSymbolsResponse) String() string {
 func (*SearchSymbolsResponse) ProtoMessage() {}
 
 func (x *SearchSymbolsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[31]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2874,7 +2939,7 @@ func (x *SearchSymbolsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchSymbolsResponse.ProtoReflect.Descriptor instead.
 func (*SearchSymbolsResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{31}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SearchSymbolsResponse) GetSymbols() []*Symbol {
@@ -2905,7 +2970,7 @@ type NeighborsRequest struct {
 
 func (x *NeighborsRequest) Reset() {
 	*x = NeighborsRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[32]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2917,7 +2982,7 @@ func (x *NeighborsRequest) String() string {
 func (*NeighborsRequest) ProtoMessage() {}
 
 func (x *NeighborsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[32]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2930,7 +2995,7 @@ func (x *NeighborsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NeighborsRequest.ProtoReflect.Descriptor instead.
 func (*NeighborsRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{32}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *NeighborsRequest) GetRef() *SymbolRef {
@@ -2973,7 +3038,7 @@ type NeighborsResponse struct {
 
 func (x *NeighborsResponse) Reset() {
 	*x = NeighborsResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[33]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2985,7 +3050,7 @@ func (x *NeighborsResponse) String() string {
 func (*NeighborsResponse) ProtoMessage() {}
 
 func (x *NeighborsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[33]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2998,7 +3063,7 @@ func (x *NeighborsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NeighborsResponse.ProtoReflect.Descriptor instead.
 func (*NeighborsResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{33}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *NeighborsResponse) GetSymbol() *Symbol {
@@ -3033,7 +3098,7 @@ type CallersRequest struct {
 
 func (x *CallersRequest) Reset() {
 	*x = CallersRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[34]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3045,7 +3110,7 @@ func (x *CallersRequest) String() string {
 func (*CallersRequest) ProtoMessage() {}
 
 func (x *CallersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[34]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3058,7 +3123,7 @@ func (x *CallersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallersRequest.ProtoReflect.Descriptor instead.
 func (*CallersRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{34}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *CallersRequest) GetRef() *SymbolRef {
@@ -3087,7 +3152,7 @@ type CallersResponse struct {
 
 func (x *CallersResponse) Reset() {
 	*x = CallersResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[35]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3099,7 +3164,7 @@ func (x *CallersResponse) String() string {
 func (*CallersResponse) ProtoMessage() {}
 
 func (x *CallersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[35]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3112,7 +3177,7 @@ func (x *CallersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallersResponse.ProtoReflect.Descriptor instead.
 func (*CallersResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{35}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *CallersResponse) GetSymbol() *Symbol {
@@ -3147,7 +3212,7 @@ type CalleesRequest struct {
 
 func (x *CalleesRequest) Reset() {
 	*x = CalleesRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[36]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3159,7 +3224,7 @@ func (x *CalleesRequest) String() string {
 func (*CalleesRequest) ProtoMessage() {}
 
 func (x *CalleesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[36]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3172,7 +3237,7 @@ func (x *CalleesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CalleesRequest.ProtoReflect.Descriptor instead.
 func (*CalleesRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{36}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *CalleesRequest) GetRef() *SymbolRef {
@@ -3201,7 +3266,7 @@ type CalleesResponse struct {
 
 func (x *CalleesResponse) Reset() {
 	*x = CalleesResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[37]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3213,7 +3278,7 @@ func (x *CalleesResponse) String() string {
 func (*CalleesResponse) ProtoMessage() {}
 
 func (x *CalleesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[37]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3226,7 +3291,7 @@ func (x *CalleesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CalleesResponse.ProtoReflect.Descriptor instead.
 func (*CalleesResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{37}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *CalleesResponse) GetSymbol() *Symbol {
@@ -3263,7 +3328,7 @@ type ImpactRequest struct {
 
 func (x *ImpactRequest) Reset() {
 	*x = ImpactRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[38]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3275,7 +3340,7 @@ func (x *ImpactRequest) String() string {
 func (*ImpactRequest) ProtoMessage() {}
 
 func (x *ImpactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[38]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3288,7 +3353,7 @@ func (x *ImpactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImpactRequest.ProtoReflect.Descriptor instead.
 func (*ImpactRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{38}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ImpactRequest) GetRef() *SymbolRef {
@@ -3324,7 +3389,7 @@ type ImpactResponse struct {
 
 func (x *ImpactResponse) Reset() {
 	*x = ImpactResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[39]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3336,7 +3401,7 @@ func (x *ImpactResponse) String() string {
 func (*ImpactResponse) ProtoMessage() {}
 
 func (x *ImpactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[39]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3349,7 +3414,7 @@ func (x *ImpactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImpactResponse.ProtoReflect.Descriptor instead.
 func (*ImpactResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{39}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ImpactResponse) GetSymbol() *Symbol {
@@ -3389,7 +3454,7 @@ type FindPathRequest struct {
 
 func (x *FindPathRequest) Reset() {
 	*x = FindPathRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[40]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3401,7 +3466,7 @@ func (x *FindPathRequest) String() string {
 func (*FindPathRequest) ProtoMessage() {}
 
 func (x *FindPathRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[40]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3414,7 +3479,7 @@ func (x *FindPathRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPathRequest.ProtoReflect.Descriptor instead.
 func (*FindPathRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{40}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *FindPathRequest) GetFrom() *SymbolRef {
@@ -3464,7 +3529,7 @@ type FindPathResponse struct {
 
 func (x *FindPathResponse) Reset() {
 	*x = FindPathResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[41]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3476,7 +3541,7 @@ func (x *FindPathResponse) String() string {
 func (*FindPathResponse) ProtoMessage() {}
 
 func (x *FindPathResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[41]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3489,7 +3554,7 @@ func (x *FindPathResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FindPathResponse.ProtoReflect.Descriptor instead.
 func (*FindPathResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{41}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *FindPathResponse) GetFound() bool {
@@ -3526,7 +3591,7 @@ type ExportRequest struct {
 
 func (x *ExportRequest) Reset() {
 	*x = ExportRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[42]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3538,7 +3603,7 @@ func (x *ExportRequest) String() string {
 func (*ExportRequest) ProtoMessage() {}
 
 func (x *ExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[42]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3551,7 +3616,7 @@ func (x *ExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportRequest.ProtoReflect.Descriptor instead.
 func (*ExportRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{42}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ExportRequest) GetRepo() string {
@@ -3590,7 +3655,7 @@ type ExportResponse struct {
 
 func (x *ExportResponse) Reset() {
 	*x = ExportResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[43]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3602,7 +3667,7 @@ func (x *ExportResponse) String() string {
 func (*ExportResponse) ProtoMessage() {}
 
 func (x *ExportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[43]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3615,7 +3680,7 @@ func (x *ExportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportResponse.ProtoReflect.Descriptor instead.
 func (*ExportResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{43}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ExportResponse) GetMessage() isExportResponse_Message {
@@ -3683,7 +3748,7 @@ type ListQueriesRequest struct {
 
 func (x *ListQueriesRequest) Reset() {
 	*x = ListQueriesRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[44]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3695,7 +3760,7 @@ func (x *ListQueriesRequest) String() string {
 func (*ListQueriesRequest) ProtoMessage() {}
 
 func (x *ListQueriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[44]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3708,7 +3773,7 @@ func (x *ListQueriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQueriesRequest.ProtoReflect.Descriptor instead.
 func (*ListQueriesRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{44}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{45}
 }
 
 // ListQueriesResponse lists queries, the oldest first.
@@ -3723,7 +3788,7 @@ type ListQueriesResponse struct {
 
 func (x *ListQueriesResponse) Reset() {
 	*x = ListQueriesResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[45]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3735,7 +3800,7 @@ func (x *ListQueriesResponse) String() string {
 func (*ListQueriesResponse) ProtoMessage() {}
 
 func (x *ListQueriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[45]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3748,7 +3813,7 @@ func (x *ListQueriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQueriesResponse.ProtoReflect.Descriptor instead.
 func (*ListQueriesResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{45}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListQueriesResponse) GetQueries() []*RunningQuery {
@@ -3786,7 +3851,7 @@ type RunningQuery struct {
 
 func (x *RunningQuery) Reset() {
 	*x = RunningQuery{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[46]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3798,7 +3863,7 @@ func (x *RunningQuery) String() string {
 func (*RunningQuery) ProtoMessage() {}
 
 func (x *RunningQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[46]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3811,7 +3876,7 @@ func (x *RunningQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunningQuery.ProtoReflect.Descriptor instead.
 func (*RunningQuery) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{46}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RunningQuery) GetId() string {
@@ -3880,7 +3945,7 @@ type CancelQueryRequest struct {
 
 func (x *CancelQueryRequest) Reset() {
 	*x = CancelQueryRequest{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[47]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3892,7 +3957,7 @@ func (x *CancelQueryRequest) String() string {
 func (*CancelQueryRequest) ProtoMessage() {}
 
 func (x *CancelQueryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[47]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3905,7 +3970,7 @@ func (x *CancelQueryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelQueryRequest.ProtoReflect.Descriptor instead.
 func (*CancelQueryRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{47}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *CancelQueryRequest) GetQueryId() string {
@@ -3925,7 +3990,7 @@ type CancelQueryResponse struct {
 
 func (x *CancelQueryResponse) Reset() {
 	*x = CancelQueryResponse{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[48]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3937,7 +4002,7 @@ func (x *CancelQueryResponse) String() string {
 func (*CancelQueryResponse) ProtoMessage() {}
 
 func (x *CancelQueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[48]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3950,7 +4015,7 @@ func (x *CancelQueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelQueryResponse.ProtoReflect.Descriptor instead.
 func (*CancelQueryResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{48}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CancelQueryResponse) GetQuery() *RunningQuery {
@@ -3989,7 +4054,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[49]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4001,7 +4066,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[49]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4014,7 +4079,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{49}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ErrorDetail) GetKind() string {
@@ -4109,7 +4174,7 @@ type CypherError struct {
 
 func (x *CypherError) Reset() {
 	*x = CypherError{}
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[50]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4121,7 +4186,7 @@ func (x *CypherError) String() string {
 func (*CypherError) ProtoMessage() {}
 
 func (x *CypherError) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_query_v1_query_proto_msgTypes[50]
+	mi := &file_codegraph_query_v1_query_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4134,7 +4199,7 @@ func (x *CypherError) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CypherError.ProtoReflect.Descriptor instead.
 func (*CypherError) Descriptor() ([]byte, []int) {
-	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{50}
+	return file_codegraph_query_v1_query_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *CypherError) GetType() string {
@@ -4361,10 +4426,14 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\x06Header\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x12\x19\n" +
 	"\bquery_id\x18\x02 \x01(\tR\aqueryId\x12\x1c\n" +
-	"\ttimestamp\x18\x03 \x01(\x04R\ttimestamp\"\\\n" +
-	"\x04Rows\x121\n" +
-	"\x04rows\x18\x01 \x03(\v2\x1d.codegraph.query.v1.ListValueR\x04rows\x12!\n" +
-	"\fresume_token\x18\x02 \x01(\fR\vresumeToken\"&\n" +
+	"\ttimestamp\x18\x03 \x01(\x04R\ttimestamp\"i\n" +
+	"\x06Column\x12\x18\n" +
+	"\astrings\x18\x01 \x03(\tR\astrings\x12\x12\n" +
+	"\x04ints\x18\x02 \x03(\x12R\x04ints\x121\n" +
+	"\x06values\x18\x03 \x03(\v2\x19.codegraph.query.v1.ValueR\x06values\"e\n" +
+	"\x04Rows\x124\n" +
+	"\acolumns\x18\x03 \x03(\v2\x1a.codegraph.query.v1.ColumnR\acolumns\x12!\n" +
+	"\fresume_token\x18\x02 \x01(\fR\vresumeTokenJ\x04\b\x01\x10\x02\"&\n" +
 	"\x0eExplainRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\"%\n" +
 	"\x0fExplainResponse\x12\x12\n" +
@@ -4530,7 +4599,7 @@ func file_codegraph_query_v1_query_proto_rawDescGZIP() []byte {
 }
 
 var file_codegraph_query_v1_query_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_codegraph_query_v1_query_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_codegraph_query_v1_query_proto_msgTypes = make([]protoimpl.MessageInfo, 56)
 var file_codegraph_query_v1_query_proto_goTypes = []any{
 	(ReadMode)(0),                 // 0: codegraph.query.v1.ReadMode
 	(Priority)(0),                 // 1: codegraph.query.v1.Priority
@@ -4561,44 +4630,45 @@ var file_codegraph_query_v1_query_proto_goTypes = []any{
 	(*ExecuteRequest)(nil),        // 26: codegraph.query.v1.ExecuteRequest
 	(*ExecuteResponse)(nil),       // 27: codegraph.query.v1.ExecuteResponse
 	(*Header)(nil),                // 28: codegraph.query.v1.Header
-	(*Rows)(nil),                  // 29: codegraph.query.v1.Rows
-	(*ExplainRequest)(nil),        // 30: codegraph.query.v1.ExplainRequest
-	(*ExplainResponse)(nil),       // 31: codegraph.query.v1.ExplainResponse
-	(*SymbolRef)(nil),             // 32: codegraph.query.v1.SymbolRef
-	(*GetSymbolRequest)(nil),      // 33: codegraph.query.v1.GetSymbolRequest
-	(*GetSymbolResponse)(nil),     // 34: codegraph.query.v1.GetSymbolResponse
-	(*SearchSymbolsRequest)(nil),  // 35: codegraph.query.v1.SearchSymbolsRequest
-	(*SearchSymbolsResponse)(nil), // 36: codegraph.query.v1.SearchSymbolsResponse
-	(*NeighborsRequest)(nil),      // 37: codegraph.query.v1.NeighborsRequest
-	(*NeighborsResponse)(nil),     // 38: codegraph.query.v1.NeighborsResponse
-	(*CallersRequest)(nil),        // 39: codegraph.query.v1.CallersRequest
-	(*CallersResponse)(nil),       // 40: codegraph.query.v1.CallersResponse
-	(*CalleesRequest)(nil),        // 41: codegraph.query.v1.CalleesRequest
-	(*CalleesResponse)(nil),       // 42: codegraph.query.v1.CalleesResponse
-	(*ImpactRequest)(nil),         // 43: codegraph.query.v1.ImpactRequest
-	(*ImpactResponse)(nil),        // 44: codegraph.query.v1.ImpactResponse
-	(*FindPathRequest)(nil),       // 45: codegraph.query.v1.FindPathRequest
-	(*FindPathResponse)(nil),      // 46: codegraph.query.v1.FindPathResponse
-	(*ExportRequest)(nil),         // 47: codegraph.query.v1.ExportRequest
-	(*ExportResponse)(nil),        // 48: codegraph.query.v1.ExportResponse
-	(*ListQueriesRequest)(nil),    // 49: codegraph.query.v1.ListQueriesRequest
-	(*ListQueriesResponse)(nil),   // 50: codegraph.query.v1.ListQueriesResponse
-	(*RunningQuery)(nil),          // 51: codegraph.query.v1.RunningQuery
-	(*CancelQueryRequest)(nil),    // 52: codegraph.query.v1.CancelQueryRequest
-	(*CancelQueryResponse)(nil),   // 53: codegraph.query.v1.CancelQueryResponse
-	(*ErrorDetail)(nil),           // 54: codegraph.query.v1.ErrorDetail
-	(*CypherError)(nil),           // 55: codegraph.query.v1.CypherError
-	nil,                           // 56: codegraph.query.v1.Symbol.PropertiesEntry
-	nil,                           // 57: codegraph.query.v1.Edge.PropertiesEntry
-	nil,                           // 58: codegraph.query.v1.MapValue.EntriesEntry
-	nil,                           // 59: codegraph.query.v1.ExecuteRequest.ParametersEntry
+	(*Column)(nil),                // 29: codegraph.query.v1.Column
+	(*Rows)(nil),                  // 30: codegraph.query.v1.Rows
+	(*ExplainRequest)(nil),        // 31: codegraph.query.v1.ExplainRequest
+	(*ExplainResponse)(nil),       // 32: codegraph.query.v1.ExplainResponse
+	(*SymbolRef)(nil),             // 33: codegraph.query.v1.SymbolRef
+	(*GetSymbolRequest)(nil),      // 34: codegraph.query.v1.GetSymbolRequest
+	(*GetSymbolResponse)(nil),     // 35: codegraph.query.v1.GetSymbolResponse
+	(*SearchSymbolsRequest)(nil),  // 36: codegraph.query.v1.SearchSymbolsRequest
+	(*SearchSymbolsResponse)(nil), // 37: codegraph.query.v1.SearchSymbolsResponse
+	(*NeighborsRequest)(nil),      // 38: codegraph.query.v1.NeighborsRequest
+	(*NeighborsResponse)(nil),     // 39: codegraph.query.v1.NeighborsResponse
+	(*CallersRequest)(nil),        // 40: codegraph.query.v1.CallersRequest
+	(*CallersResponse)(nil),       // 41: codegraph.query.v1.CallersResponse
+	(*CalleesRequest)(nil),        // 42: codegraph.query.v1.CalleesRequest
+	(*CalleesResponse)(nil),       // 43: codegraph.query.v1.CalleesResponse
+	(*ImpactRequest)(nil),         // 44: codegraph.query.v1.ImpactRequest
+	(*ImpactResponse)(nil),        // 45: codegraph.query.v1.ImpactResponse
+	(*FindPathRequest)(nil),       // 46: codegraph.query.v1.FindPathRequest
+	(*FindPathResponse)(nil),      // 47: codegraph.query.v1.FindPathResponse
+	(*ExportRequest)(nil),         // 48: codegraph.query.v1.ExportRequest
+	(*ExportResponse)(nil),        // 49: codegraph.query.v1.ExportResponse
+	(*ListQueriesRequest)(nil),    // 50: codegraph.query.v1.ListQueriesRequest
+	(*ListQueriesResponse)(nil),   // 51: codegraph.query.v1.ListQueriesResponse
+	(*RunningQuery)(nil),          // 52: codegraph.query.v1.RunningQuery
+	(*CancelQueryRequest)(nil),    // 53: codegraph.query.v1.CancelQueryRequest
+	(*CancelQueryResponse)(nil),   // 54: codegraph.query.v1.CancelQueryResponse
+	(*ErrorDetail)(nil),           // 55: codegraph.query.v1.ErrorDetail
+	(*CypherError)(nil),           // 56: codegraph.query.v1.CypherError
+	nil,                           // 57: codegraph.query.v1.Symbol.PropertiesEntry
+	nil,                           // 58: codegraph.query.v1.Edge.PropertiesEntry
+	nil,                           // 59: codegraph.query.v1.MapValue.EntriesEntry
+	nil,                           // 60: codegraph.query.v1.ExecuteRequest.ParametersEntry
 }
 var file_codegraph_query_v1_query_proto_depIdxs = []int32{
 	0,  // 0: codegraph.query.v1.ReadOptions.mode:type_name -> codegraph.query.v1.ReadMode
 	1,  // 1: codegraph.query.v1.ReadOptions.priority:type_name -> codegraph.query.v1.Priority
-	56, // 2: codegraph.query.v1.Symbol.properties:type_name -> codegraph.query.v1.Symbol.PropertiesEntry
+	57, // 2: codegraph.query.v1.Symbol.properties:type_name -> codegraph.query.v1.Symbol.PropertiesEntry
 	7,  // 3: codegraph.query.v1.Edge.sites:type_name -> codegraph.query.v1.Site
-	57, // 4: codegraph.query.v1.Edge.properties:type_name -> codegraph.query.v1.Edge.PropertiesEntry
+	58, // 4: codegraph.query.v1.Edge.properties:type_name -> codegraph.query.v1.Edge.PropertiesEntry
 	6,  // 5: codegraph.query.v1.Relation.symbol:type_name -> codegraph.query.v1.Symbol
 	8,  // 6: codegraph.query.v1.Relation.edge:type_name -> codegraph.query.v1.Edge
 	2,  // 7: codegraph.query.v1.Gap.cause:type_name -> codegraph.query.v1.GapCause
@@ -4617,93 +4687,94 @@ var file_codegraph_query_v1_query_proto_depIdxs = []int32{
 	25, // 20: codegraph.query.v1.Value.path_value:type_name -> codegraph.query.v1.PathValue
 	22, // 21: codegraph.query.v1.Value.temporal_value:type_name -> codegraph.query.v1.TemporalValue
 	21, // 22: codegraph.query.v1.ListValue.values:type_name -> codegraph.query.v1.Value
-	58, // 23: codegraph.query.v1.MapValue.entries:type_name -> codegraph.query.v1.MapValue.EntriesEntry
+	59, // 23: codegraph.query.v1.MapValue.entries:type_name -> codegraph.query.v1.MapValue.EntriesEntry
 	6,  // 24: codegraph.query.v1.PathValue.symbols:type_name -> codegraph.query.v1.Symbol
 	8,  // 25: codegraph.query.v1.PathValue.edges:type_name -> codegraph.query.v1.Edge
-	59, // 26: codegraph.query.v1.ExecuteRequest.parameters:type_name -> codegraph.query.v1.ExecuteRequest.ParametersEntry
+	60, // 26: codegraph.query.v1.ExecuteRequest.parameters:type_name -> codegraph.query.v1.ExecuteRequest.ParametersEntry
 	5,  // 27: codegraph.query.v1.ExecuteRequest.options:type_name -> codegraph.query.v1.ReadOptions
 	28, // 28: codegraph.query.v1.ExecuteResponse.header:type_name -> codegraph.query.v1.Header
-	29, // 29: codegraph.query.v1.ExecuteResponse.rows:type_name -> codegraph.query.v1.Rows
+	30, // 29: codegraph.query.v1.ExecuteResponse.rows:type_name -> codegraph.query.v1.Rows
 	16, // 30: codegraph.query.v1.ExecuteResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	23, // 31: codegraph.query.v1.Rows.rows:type_name -> codegraph.query.v1.ListValue
-	32, // 32: codegraph.query.v1.GetSymbolRequest.ref:type_name -> codegraph.query.v1.SymbolRef
-	5,  // 33: codegraph.query.v1.GetSymbolRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 34: codegraph.query.v1.GetSymbolResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	16, // 35: codegraph.query.v1.GetSymbolResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	3,  // 36: codegraph.query.v1.SearchSymbolsRequest.mode:type_name -> codegraph.query.v1.SearchMode
-	5,  // 37: codegraph.query.v1.SearchSymbolsRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 38: codegraph.query.v1.SearchSymbolsResponse.symbols:type_name -> codegraph.query.v1.Symbol
-	16, // 39: codegraph.query.v1.SearchSymbolsResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	32, // 40: codegraph.query.v1.NeighborsRequest.ref:type_name -> codegraph.query.v1.SymbolRef
-	4,  // 41: codegraph.query.v1.NeighborsRequest.direction:type_name -> codegraph.query.v1.Direction
-	5,  // 42: codegraph.query.v1.NeighborsRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 43: codegraph.query.v1.NeighborsResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	9,  // 44: codegraph.query.v1.NeighborsResponse.relations:type_name -> codegraph.query.v1.Relation
-	16, // 45: codegraph.query.v1.NeighborsResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	32, // 46: codegraph.query.v1.CallersRequest.ref:type_name -> codegraph.query.v1.SymbolRef
-	5,  // 47: codegraph.query.v1.CallersRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 48: codegraph.query.v1.CallersResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	9,  // 49: codegraph.query.v1.CallersResponse.relations:type_name -> codegraph.query.v1.Relation
-	16, // 50: codegraph.query.v1.CallersResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	32, // 51: codegraph.query.v1.CalleesRequest.ref:type_name -> codegraph.query.v1.SymbolRef
-	5,  // 52: codegraph.query.v1.CalleesRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 53: codegraph.query.v1.CalleesResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	9,  // 54: codegraph.query.v1.CalleesResponse.relations:type_name -> codegraph.query.v1.Relation
-	16, // 55: codegraph.query.v1.CalleesResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	32, // 56: codegraph.query.v1.ImpactRequest.ref:type_name -> codegraph.query.v1.SymbolRef
-	5,  // 57: codegraph.query.v1.ImpactRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 58: codegraph.query.v1.ImpactResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	9,  // 59: codegraph.query.v1.ImpactResponse.relations:type_name -> codegraph.query.v1.Relation
-	16, // 60: codegraph.query.v1.ImpactResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	32, // 61: codegraph.query.v1.FindPathRequest.from:type_name -> codegraph.query.v1.SymbolRef
-	32, // 62: codegraph.query.v1.FindPathRequest.to:type_name -> codegraph.query.v1.SymbolRef
-	5,  // 63: codegraph.query.v1.FindPathRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	25, // 64: codegraph.query.v1.FindPathResponse.path:type_name -> codegraph.query.v1.PathValue
-	16, // 65: codegraph.query.v1.FindPathResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	5,  // 66: codegraph.query.v1.ExportRequest.options:type_name -> codegraph.query.v1.ReadOptions
-	6,  // 67: codegraph.query.v1.ExportResponse.symbol:type_name -> codegraph.query.v1.Symbol
-	8,  // 68: codegraph.query.v1.ExportResponse.edge:type_name -> codegraph.query.v1.Edge
-	16, // 69: codegraph.query.v1.ExportResponse.trailer:type_name -> codegraph.query.v1.Trailer
-	51, // 70: codegraph.query.v1.ListQueriesResponse.queries:type_name -> codegraph.query.v1.RunningQuery
-	1,  // 71: codegraph.query.v1.RunningQuery.priority:type_name -> codegraph.query.v1.Priority
-	51, // 72: codegraph.query.v1.CancelQueryResponse.query:type_name -> codegraph.query.v1.RunningQuery
-	6,  // 73: codegraph.query.v1.ErrorDetail.candidates:type_name -> codegraph.query.v1.Symbol
-	55, // 74: codegraph.query.v1.ErrorDetail.cypher:type_name -> codegraph.query.v1.CypherError
-	21, // 75: codegraph.query.v1.Symbol.PropertiesEntry.value:type_name -> codegraph.query.v1.Value
-	21, // 76: codegraph.query.v1.Edge.PropertiesEntry.value:type_name -> codegraph.query.v1.Value
-	21, // 77: codegraph.query.v1.MapValue.EntriesEntry.value:type_name -> codegraph.query.v1.Value
-	21, // 78: codegraph.query.v1.ExecuteRequest.ParametersEntry.value:type_name -> codegraph.query.v1.Value
-	26, // 79: codegraph.query.v1.QueryService.Execute:input_type -> codegraph.query.v1.ExecuteRequest
-	30, // 80: codegraph.query.v1.QueryService.Explain:input_type -> codegraph.query.v1.ExplainRequest
-	33, // 81: codegraph.query.v1.QueryService.GetSymbol:input_type -> codegraph.query.v1.GetSymbolRequest
-	35, // 82: codegraph.query.v1.QueryService.SearchSymbols:input_type -> codegraph.query.v1.SearchSymbolsRequest
-	37, // 83: codegraph.query.v1.QueryService.Neighbors:input_type -> codegraph.query.v1.NeighborsRequest
-	39, // 84: codegraph.query.v1.QueryService.Callers:input_type -> codegraph.query.v1.CallersRequest
-	41, // 85: codegraph.query.v1.QueryService.Callees:input_type -> codegraph.query.v1.CalleesRequest
-	43, // 86: codegraph.query.v1.QueryService.Impact:input_type -> codegraph.query.v1.ImpactRequest
-	45, // 87: codegraph.query.v1.QueryService.FindPath:input_type -> codegraph.query.v1.FindPathRequest
-	47, // 88: codegraph.query.v1.QueryService.Export:input_type -> codegraph.query.v1.ExportRequest
-	14, // 89: codegraph.query.v1.QueryService.Await:input_type -> codegraph.query.v1.AwaitRequest
-	49, // 90: codegraph.query.v1.QueryService.ListQueries:input_type -> codegraph.query.v1.ListQueriesRequest
-	52, // 91: codegraph.query.v1.QueryService.CancelQuery:input_type -> codegraph.query.v1.CancelQueryRequest
-	27, // 92: codegraph.query.v1.QueryService.Execute:output_type -> codegraph.query.v1.ExecuteResponse
-	31, // 93: codegraph.query.v1.QueryService.Explain:output_type -> codegraph.query.v1.ExplainResponse
-	34, // 94: codegraph.query.v1.QueryService.GetSymbol:output_type -> codegraph.query.v1.GetSymbolResponse
-	36, // 95: codegraph.query.v1.QueryService.SearchSymbols:output_type -> codegraph.query.v1.SearchSymbolsResponse
-	38, // 96: codegraph.query.v1.QueryService.Neighbors:output_type -> codegraph.query.v1.NeighborsResponse
-	40, // 97: codegraph.query.v1.QueryService.Callers:output_type -> codegraph.query.v1.CallersResponse
-	42, // 98: codegraph.query.v1.QueryService.Callees:output_type -> codegraph.query.v1.CalleesResponse
-	44, // 99: codegraph.query.v1.QueryService.Impact:output_type -> codegraph.query.v1.ImpactResponse
-	46, // 100: codegraph.query.v1.QueryService.FindPath:output_type -> codegraph.query.v1.FindPathResponse
-	48, // 101: codegraph.query.v1.QueryService.Export:output_type -> codegraph.query.v1.ExportResponse
-	15, // 102: codegraph.query.v1.QueryService.Await:output_type -> codegraph.query.v1.AwaitResponse
-	50, // 103: codegraph.query.v1.QueryService.ListQueries:output_type -> codegraph.query.v1.ListQueriesResponse
-	53, // 104: codegraph.query.v1.QueryService.CancelQuery:output_type -> codegraph.query.v1.CancelQueryResponse
-	92, // [92:105] is the sub-list for method output_type
-	79, // [79:92] is the sub-list for method input_type
-	79, // [79:79] is the sub-list for extension type_name
-	79, // [79:79] is the sub-list for extension extendee
-	0,  // [0:79] is the sub-list for field type_name
+	21, // 31: codegraph.query.v1.Column.values:type_name -> codegraph.query.v1.Value
+	29, // 32: codegraph.query.v1.Rows.columns:type_name -> codegraph.query.v1.Column
+	33, // 33: codegraph.query.v1.GetSymbolRequest.ref:type_name -> codegraph.query.v1.SymbolRef
+	5,  // 34: codegraph.query.v1.GetSymbolRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 35: codegraph.query.v1.GetSymbolResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	16, // 36: codegraph.query.v1.GetSymbolResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	3,  // 37: codegraph.query.v1.SearchSymbolsRequest.mode:type_name -> codegraph.query.v1.SearchMode
+	5,  // 38: codegraph.query.v1.SearchSymbolsRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 39: codegraph.query.v1.SearchSymbolsResponse.symbols:type_name -> codegraph.query.v1.Symbol
+	16, // 40: codegraph.query.v1.SearchSymbolsResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	33, // 41: codegraph.query.v1.NeighborsRequest.ref:type_name -> codegraph.query.v1.SymbolRef
+	4,  // 42: codegraph.query.v1.NeighborsRequest.direction:type_name -> codegraph.query.v1.Direction
+	5,  // 43: codegraph.query.v1.NeighborsRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 44: codegraph.query.v1.NeighborsResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	9,  // 45: codegraph.query.v1.NeighborsResponse.relations:type_name -> codegraph.query.v1.Relation
+	16, // 46: codegraph.query.v1.NeighborsResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	33, // 47: codegraph.query.v1.CallersRequest.ref:type_name -> codegraph.query.v1.SymbolRef
+	5,  // 48: codegraph.query.v1.CallersRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 49: codegraph.query.v1.CallersResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	9,  // 50: codegraph.query.v1.CallersResponse.relations:type_name -> codegraph.query.v1.Relation
+	16, // 51: codegraph.query.v1.CallersResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	33, // 52: codegraph.query.v1.CalleesRequest.ref:type_name -> codegraph.query.v1.SymbolRef
+	5,  // 53: codegraph.query.v1.CalleesRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 54: codegraph.query.v1.CalleesResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	9,  // 55: codegraph.query.v1.CalleesResponse.relations:type_name -> codegraph.query.v1.Relation
+	16, // 56: codegraph.query.v1.CalleesResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	33, // 57: codegraph.query.v1.ImpactRequest.ref:type_name -> codegraph.query.v1.SymbolRef
+	5,  // 58: codegraph.query.v1.ImpactRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 59: codegraph.query.v1.ImpactResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	9,  // 60: codegraph.query.v1.ImpactResponse.relations:type_name -> codegraph.query.v1.Relation
+	16, // 61: codegraph.query.v1.ImpactResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	33, // 62: codegraph.query.v1.FindPathRequest.from:type_name -> codegraph.query.v1.SymbolRef
+	33, // 63: codegraph.query.v1.FindPathRequest.to:type_name -> codegraph.query.v1.SymbolRef
+	5,  // 64: codegraph.query.v1.FindPathRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	25, // 65: codegraph.query.v1.FindPathResponse.path:type_name -> codegraph.query.v1.PathValue
+	16, // 66: codegraph.query.v1.FindPathResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	5,  // 67: codegraph.query.v1.ExportRequest.options:type_name -> codegraph.query.v1.ReadOptions
+	6,  // 68: codegraph.query.v1.ExportResponse.symbol:type_name -> codegraph.query.v1.Symbol
+	8,  // 69: codegraph.query.v1.ExportResponse.edge:type_name -> codegraph.query.v1.Edge
+	16, // 70: codegraph.query.v1.ExportResponse.trailer:type_name -> codegraph.query.v1.Trailer
+	52, // 71: codegraph.query.v1.ListQueriesResponse.queries:type_name -> codegraph.query.v1.RunningQuery
+	1,  // 72: codegraph.query.v1.RunningQuery.priority:type_name -> codegraph.query.v1.Priority
+	52, // 73: codegraph.query.v1.CancelQueryResponse.query:type_name -> codegraph.query.v1.RunningQuery
+	6,  // 74: codegraph.query.v1.ErrorDetail.candidates:type_name -> codegraph.query.v1.Symbol
+	56, // 75: codegraph.query.v1.ErrorDetail.cypher:type_name -> codegraph.query.v1.CypherError
+	21, // 76: codegraph.query.v1.Symbol.PropertiesEntry.value:type_name -> codegraph.query.v1.Value
+	21, // 77: codegraph.query.v1.Edge.PropertiesEntry.value:type_name -> codegraph.query.v1.Value
+	21, // 78: codegraph.query.v1.MapValue.EntriesEntry.value:type_name -> codegraph.query.v1.Value
+	21, // 79: codegraph.query.v1.ExecuteRequest.ParametersEntry.value:type_name -> codegraph.query.v1.Value
+	26, // 80: codegraph.query.v1.QueryService.Execute:input_type -> codegraph.query.v1.ExecuteRequest
+	31, // 81: codegraph.query.v1.QueryService.Explain:input_type -> codegraph.query.v1.ExplainRequest
+	34, // 82: codegraph.query.v1.QueryService.GetSymbol:input_type -> codegraph.query.v1.GetSymbolRequest
+	36, // 83: codegraph.query.v1.QueryService.SearchSymbols:input_type -> codegraph.query.v1.SearchSymbolsRequest
+	38, // 84: codegraph.query.v1.QueryService.Neighbors:input_type -> codegraph.query.v1.NeighborsRequest
+	40, // 85: codegraph.query.v1.QueryService.Callers:input_type -> codegraph.query.v1.CallersRequest
+	42, // 86: codegraph.query.v1.QueryService.Callees:input_type -> codegraph.query.v1.CalleesRequest
+	44, // 87: codegraph.query.v1.QueryService.Impact:input_type -> codegraph.query.v1.ImpactRequest
+	46, // 88: codegraph.query.v1.QueryService.FindPath:input_type -> codegraph.query.v1.FindPathRequest
+	48, // 89: codegraph.query.v1.QueryService.Export:input_type -> codegraph.query.v1.ExportRequest
+	14, // 90: codegraph.query.v1.QueryService.Await:input_type -> codegraph.query.v1.AwaitRequest
+	50, // 91: codegraph.query.v1.QueryService.ListQueries:input_type -> codegraph.query.v1.ListQueriesRequest
+	53, // 92: codegraph.query.v1.QueryService.CancelQuery:input_type -> codegraph.query.v1.CancelQueryRequest
+	27, // 93: codegraph.query.v1.QueryService.Execute:output_type -> codegraph.query.v1.ExecuteResponse
+	32, // 94: codegraph.query.v1.QueryService.Explain:output_type -> codegraph.query.v1.ExplainResponse
+	35, // 95: codegraph.query.v1.QueryService.GetSymbol:output_type -> codegraph.query.v1.GetSymbolResponse
+	37, // 96: codegraph.query.v1.QueryService.SearchSymbols:output_type -> codegraph.query.v1.SearchSymbolsResponse
+	39, // 97: codegraph.query.v1.QueryService.Neighbors:output_type -> codegraph.query.v1.NeighborsResponse
+	41, // 98: codegraph.query.v1.QueryService.Callers:output_type -> codegraph.query.v1.CallersResponse
+	43, // 99: codegraph.query.v1.QueryService.Callees:output_type -> codegraph.query.v1.CalleesResponse
+	45, // 100: codegraph.query.v1.QueryService.Impact:output_type -> codegraph.query.v1.ImpactResponse
+	47, // 101: codegraph.query.v1.QueryService.FindPath:output_type -> codegraph.query.v1.FindPathResponse
+	49, // 102: codegraph.query.v1.QueryService.Export:output_type -> codegraph.query.v1.ExportResponse
+	15, // 103: codegraph.query.v1.QueryService.Await:output_type -> codegraph.query.v1.AwaitResponse
+	51, // 104: codegraph.query.v1.QueryService.ListQueries:output_type -> codegraph.query.v1.ListQueriesResponse
+	54, // 105: codegraph.query.v1.QueryService.CancelQuery:output_type -> codegraph.query.v1.CancelQueryResponse
+	93, // [93:106] is the sub-list for method output_type
+	80, // [80:93] is the sub-list for method input_type
+	80, // [80:80] is the sub-list for extension type_name
+	80, // [80:80] is the sub-list for extension extendee
+	0,  // [0:80] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_query_v1_query_proto_init() }
@@ -4733,7 +4804,7 @@ func file_codegraph_query_v1_query_proto_init() {
 		(*TemporalValue_LocalDateTime)(nil),
 		(*TemporalValue_Duration)(nil),
 	}
-	file_codegraph_query_v1_query_proto_msgTypes[43].OneofWrappers = []any{
+	file_codegraph_query_v1_query_proto_msgTypes[44].OneofWrappers = []any{
 		(*ExportResponse_Symbol)(nil),
 		(*ExportResponse_Edge)(nil),
 		(*ExportResponse_Trailer)(nil),
@@ -4744,7 +4815,7 @@ func file_codegraph_query_v1_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_query_v1_query_proto_rawDesc), len(file_codegraph_query_v1_query_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   55,
+			NumMessages:   56,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
