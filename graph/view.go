@@ -28,6 +28,7 @@ type ScanSpec struct {
 	Repo   RepoID  // filter; zero means any
 	Doc    bool    // fill in Vertex.Doc
 	Limit  int     // stop after so many vertices of this shard; zero means no limit
+	Shard  uint64  // a source of several shards scans only this one; zero means all
 	Cursor []byte  // where the last answer stopped; opaque, nil to begin
 }
 

@@ -40,8 +40,7 @@ type countSink struct{ rows int }
 func (s *countSink) Header([]string) error { return nil }
 
 func (s *countSink) Rows(b Batch) error {
-	rows := b.Rows()
-	s.rows += len(rows)
+	s.rows += b.Len()
 	return nil
 }
 
@@ -96,11 +95,39 @@ func TestDeadline(t *testing.T) {
 // A query that computes and reads nothing ends in time, too.
 func TestDeadlineWithoutReads(t *testing.T) {
 	m := denseSource(t, 1)
-	env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{Deadline: 5 * time.Millisecond}}
-	_, err := env.Execute(context.Background(), "UNWIND range(1, 100000) AS a "+
-		"UNWIND range(1, 100000) AS b RETURN count(*)", nil, &countSink{})
-	if !graph.IsKind(err, graph.KindDeadline) {
-		t.Errorf("want a deadline, got %v", err)
+	env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{Deadline: 50 * time.Millisecond}}
+	for _, text := range []string{
+		"UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b RETURN count(*)",
+		"WITH range(1, 9999) AS l RETURN all(a IN l WHERE all(b IN l WHERE all(c IN l WHERE true)))",
+	} {
+		_, err := env.Execute(context.Background(), text, nil, &countSink{})
+		if !graph.IsKind(err, graph.KindDeadline) {
+			t.Errorf("%s: want a deadline, got %v", text, err)
+		}
+	}
+}
+
+// What expressions make counts against the memory of a query, but only as long as it is there.
+func TestMemoryOfExpressions(t *testing.T) {
+	m := denseSource(t, 1)
+	env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{MaxMemory: 1 << 20, Deadline: time.Hour}}
+	const many, long = "UNWIND range(1, 500) AS i ", "WITH range(1, 500) AS l "
+	for _, c := range [][2]string{
+		{"budget", "RETURN size(reduce(s = 'x', i IN range(1, 22) | s + s))"},
+		{"budget", "RETURN size(reduce(l = [1], i IN range(1, 20) | l + l))"},
+		{"budget", "WITH 1 AS a " + strings.Repeat("WITH [a, a] AS a ", 20) + "RETURN a"},
+		{"budget", long + "RETURN size([a IN l | [b IN l | b]])"},
+		{"budget", many + "WITH range(i, 999) AS l RETURN size(l)"},
+		{"at most", "WITH reduce(s = 'x', i IN range(1, 13) | s + s) AS s RETURN replace(s, 'x', s)"},
+		{"", many + "UNWIND range(1, 500) AS j RETURN count([j])"},
+		{"", many + "RETURN i IN range(1, 500), range(1, 500)[..1]"},
+		{"", long + "RETURN reduce(all = [], i IN l | all + i)"},
+		{"", long + many + "RETURN coalesce(l, [])"},
+	} {
+		_, err := env.Execute(context.Background(), c[1], nil, &countSink{})
+		if (err == nil) != (c[0] == "") || !strings.Contains(fmt.Sprint(err), c[0]) {
+			t.Errorf("%s: %v, want %q", c[1], err, c[0])
+		}
 	}
 }
 
@@ -199,5 +226,23 @@ func TestDroppedProperties(t *testing.T) {
 	}
 	if sink.rows < 19_900 {
 		t.Errorf("%d rows", sink.rows)
+	}
+}
+
+// A scan holds what the query keeps of it, not what it has looked at.
+func TestScanForgets(t *testing.T) {
+	m := denseSource(t, 5000)
+	for _, plain := range []bool{false, true} { // without an Exchange they need more
+		env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{MaxMemory: 256 << 10}, Plain: plain}
+		for _, text := range []string{
+			"MATCH (f:Callable) WHERE f.line % 1000 = 0 RETURN f",
+			"MATCH (f)-[:CALLS]->(g) RETURN f.path, count(g), avg(f.line)",
+			"MATCH (f) RETURN f.name, [(f)-->(g) | g] AS l ORDER BY size(l), f.line % 97 LIMIT 3",
+		} {
+			_, err := env.Execute(context.Background(), text, nil, &countSink{})
+			if plain && graph.ReasonOf(err) != graph.ReasonMemory || !plain && err != nil {
+				t.Errorf("%s, plain %v: %v", text, plain, err)
+			}
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/exec"
+	"github.com/codegraphdb/codegraph/query/fragment"
 	"github.com/codegraphdb/codegraph/query/parse"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/value"
@@ -111,6 +112,9 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	profile := e.profile(q)
 	err = exec.Run(ctx, c.r, q, exec.RunOptions{Params: params, Env: e.functions(),
 		Procedures: c.procedure, Sink: sink.Rows, Profile: profile,
+		Request: func() *fragment.Request {
+			return &fragment.Request{Text: text, Statistics: e.Statistics.Encode()}
+		},
 		OnBound: func(err error) error { return c.cut(ctx, err) }})
 	if err != nil {
 		return nil, err

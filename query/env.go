@@ -23,6 +23,12 @@ type (
 	Walker = read.Walker
 	// Sharer is what a Source may be, too.
 	Sharer = read.Sharer
+	// Sharded is what a Source may be, too.
+	Sharded = read.Sharded
+	// Shard is one shard of a source.
+	Shard = read.Shard
+	// Replies are what a shard says to a fragment.
+	Replies = read.Replies
 	// Snapshot says what a Source shows.
 	Snapshot = read.Snapshot
 	// Revision is the ingested state of one repository.

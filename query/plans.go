@@ -32,6 +32,7 @@ type planKey struct {
 	params     string // their names
 	plain      bool
 	statistics *statistics.Graph
+	foreign    string // the statistics of another node, encoded
 }
 
 type kept struct {
@@ -51,16 +52,25 @@ func (p *Plans) Counts() (hits, misses uint64) {
 
 // plan returns the plan of a query, from the cache if it has it.
 func (e *Env) plan(text string, params map[string]Value, o plan.Options) (*plan.Query, error) {
-	if e.Plans == nil || len(text) > longestText {
-		return planWith(text, o)
+	key := planKey{text: text, params: paramNames(params), plain: o.Plain, statistics: o.Statistics}
+	return e.Plans.get(key, func() (*plan.Query, error) { return planWith(text, o) })
+}
+
+func paramNames(params map[string]Value) string {
+	return strings.Join(slices.Sorted(maps.Keys(params)), "\x00")
+}
+
+// get finds a plan, or has it made. Nil keeps none.
+func (p *Plans) get(key planKey, anew func() (*plan.Query, error)) (*plan.Query, error) {
+	if p == nil || len(key.text)+len(key.params)+len(key.foreign) > longestText {
+		return anew()
 	}
-	key := planKey{text, strings.Join(slices.Sorted(maps.Keys(params)), "\x00"), o.Plain, o.Statistics}
-	if q := e.Plans.find(key); q != nil {
+	if q := p.find(key); q != nil {
 		return q, nil
 	}
-	q, err := planWith(text, o)
+	q, err := anew()
 	if err == nil {
-		e.Plans.keep(key, q)
+		p.keep(key, q)
 	}
 	return q, err
 }

@@ -1,6 +1,9 @@
 package statistics
 
-import "github.com/codegraphdb/codegraph/graph"
+import (
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/wire"
+)
 
 const (
 	kinds = 64 // that a graph.KindSet has room for
@@ -101,4 +104,53 @@ func (s *Graph) Near(u *Graph) bool {
 
 func similar(a, b int64) bool {
 	return max(a, b)-min(a, b) <= few || 4*max(a, b) <= 5*min(a, b)
+}
+
+// counts yields all counts in a fixed order.
+func (s *Graph) counts(yield func(*int64) bool) {
+	for k := range s.vertices {
+		if !yield(&s.vertices[k]) {
+			return
+		}
+		for t := range s.ends[k] {
+			if !yield(&s.ends[k][t][0]) || !yield(&s.ends[k][t][1]) {
+				return
+			}
+		}
+	}
+}
+
+// Encode returns the counts as varints, (zeros before it, count)* and the zeros at the end; nothing
+// for nil.
+func (s *Graph) Encode() []byte {
+	if s == nil {
+		return nil
+	}
+	var e wire.Encoder
+	zeros := uint64(0)
+	for n := range s.counts {
+		if *n == 0 {
+			zeros++
+			continue
+		}
+		e.Uint(zeros)
+		e.Uint(uint64(*n))
+		zeros = 0
+	}
+	e.Uint(zeros)
+	return e.B
+}
+
+// Decode reads what Encode gave; nil if it is anything else.
+func Decode(b []byte) *Graph {
+	s, d := &Graph{}, wire.Decoder{B: b}
+	zeros := d.Uint()
+	for n := range s.counts {
+		if zeros > 0 {
+			zeros--
+		} else if *n, zeros = int64(d.Uint()), d.Uint(); d.Bad || *n < 0 {
+			return nil
+		}
+	}
+	return s
 }

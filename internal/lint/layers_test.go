@@ -24,7 +24,7 @@ const layers = `
 0 |                                       < graph/wire
 0 | graph/camel graph/wire                < graph
 0 | graph                                 < graph/moment
-0 | graph                                 < graph/statistics
+0 | graph graph/wire                      < graph/statistics
 0 |                                       < vector
 0 |                                       < embed
 
@@ -46,10 +46,12 @@ const layers = `
 2 | graph query/ast query/temporal        < query/value
 2 | graph graph/statistics query/ast query/parse query/check query/value < query/plan
 2 | graph query/value query/draft query/plan < query/read
-2 | graph query/ast query/check query/value query/draft query/plan query/read < query/exec
+2 | graph graph/wire query/temporal query/value query/read < query/fragment
+2 | graph query/ast query/check query/value query/draft query/plan query/read query/fragment
+    < query/exec
 2 | graph graph/camel graph/moment graph/statistics query/ast query/parse query/check query/value
     query/draft query/plan
-    query/read query/exec < query
+    query/read query/fragment query/exec < query
 2 | graph query/value                     < query/tck
 2 |                                       < query/random
 2 | graph query/ast query/parse query/check query/value query/tck < query/reference
@@ -99,7 +101,7 @@ const layers = `
 3 | raftlog node/transport node/txns node/queries < node/figures
 3 | graph txn                             < node/closed
 3 | graph cluster api/... node/oracle node/closed < node/views
-3 | graph graph/wire api/...              < node/reads
+3 | graph graph/wire api/... query        < node/reads
 3 | graph graph/statistics api/... cluster query shard shard/sight shard/topology node/views
     < node/shape
 3 | graph query query/parse query/temporal query/value api/... < node/wire

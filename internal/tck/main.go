@@ -78,7 +78,7 @@ func (r *run) one(name string, all []tck.Scenario) error {
 	case "plain":
 		r.grade(name, &graded.Writer{Engine: graded.Engine{Plain: true}}, all)
 	case "counted":
-		r.grade(name, &graded.Engine{Cached: true, Counted: true}, all)
+		r.grade(name, &graded.Engine{Cached: true, Counted: true, Remote: 1}, all)
 	case "cluster":
 		return r.cluster(all)
 	default:

@@ -5,23 +5,40 @@ import (
 	"github.com/codegraphdb/codegraph/query/plan"
 )
 
-// column computes an expression for all rows of a batch, operator by operator. What computes its
-// operands for some rows only (AND, CASE, comprehensions) goes row by row.
+// column computes an expression for all rows of a batch: operator by operator if it is flat, else
+// row by row.
 func (x *run) column(e plan.Expr, b batch) (column, error) {
-	switch e := e.(type) {
-	case *plan.Slot:
-		return b.of(e), nil
-	case *plan.Prop:
-		return x.mapped(e.Of, b, func(of any) (any, error) { return x.property(e, of) })
-	case *plan.HasLabels:
-		return x.mapped(e.Of, b, func(of any) (any, error) { return hasLabels(of, e.Labels) })
-	case *plan.Binary:
-		if e.Op != ast.And && e.Op != ast.Or && e.Op != ast.Xor {
+	if flat(e) {
+		switch e := e.(type) {
+		case *plan.Slot:
+			return b.of(e), nil
+		case *plan.Prop:
+			return x.mapped(e.Of, b, func(of any) (any, error) { return x.property(e, of) })
+		case *plan.HasLabels:
+			return x.mapped(e.Of, b, func(of any) (any, error) { return hasLabels(of, e.Labels) })
+		case *plan.Binary:
 			return x.binaryColumn(e, b)
 		}
 	}
 	w := make(row, x.width)
 	return fill(b.n, func(i int) (any, error) { return x.eval(e, b.load(w, i)) })
+}
+
+// flat tells whether an expression computes all its operands for every row, and makes neither lists
+// nor strings, of which a column may be too much.
+func flat(e plan.Expr) bool {
+	switch e := e.(type) {
+	case *plan.Slot, *plan.Const, *plan.Param:
+		return true
+	case *plan.Prop:
+		return flat(e.Of)
+	case *plan.HasLabels:
+		return flat(e.Of)
+	case *plan.Binary:
+		return e.Op != ast.And && e.Op != ast.Or && e.Op != ast.Xor && e.Op != ast.Add &&
+			flat(e.L) && flat(e.R)
+	}
+	return false
 }
 
 func (x *run) columns(list []plan.Expr, b batch) (out []column, err error) {

@@ -9,4 +9,6 @@
 //	X3  Properties are fetched where an expression needs them, in batches.
 //	X4  Equal plans on equal snapshots give equal rows in equal order.
 //	X5  A column that is in a batch is not changed, so that batches share columns.
+//	X6  Expressions are held to the deadline and the memory of the query while they are computed.
+//	X7  An Exchange gives the same rows in the same order, whichever shards are on other nodes.
 package exec

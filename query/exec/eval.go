@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/plan"
@@ -14,7 +15,10 @@ type run struct {
 	r        *read.Reader
 	opts     *RunOptions
 	ctx      context.Context // of the call; a query ends with it
-	width    int             // slots of a row
+	query    *plan.Query
+	part     *plan.Part
+	shard    uint64 // that the Exchange of the part is at; zero: all that the source has
+	width    int    // slots of a row
 	patterns value.Patterns
 	around   *body // the subquery whose steps are being built; nil outside of one
 	steps    map[*plan.Steps]*elementSteps
@@ -22,7 +26,8 @@ type run struct {
 	within   any      // the step around those that are being built, or the part
 }
 
-// eval computes an expression for a row.
+// eval computes an expression for a row. Its value counts against the memory of the query until
+// the step is done with the batch (X6).
 func (x *run) eval(e plan.Expr, w row) (any, error) {
 	switch e := e.(type) {
 	case *plan.Const:
@@ -31,6 +36,38 @@ func (x *run) eval(e plan.Expr, w row) (any, error) {
 		return w[e.N], nil
 	case *plan.Param:
 		return x.param(e.Name)
+	}
+	if _, err := x.r.Live(x.ctx); err != nil {
+		return nil, err
+	}
+	before := x.r.Computed()
+	v, err := x.compute(e, w)
+	switch v.(type) {
+	case nil, bool, int64, float64:
+		x.r.Discard(before)
+	default:
+		if err == nil && allocates(e) {
+			err = x.r.Compute(before + value.Size(v))
+		} else if x.r.Computed() > before {
+			x.r.Discard(before + value.Size(v))
+		}
+	}
+	return v, err
+}
+
+// allocates tells whether the value of an expression is a new one, not a part of an operand.
+func allocates(e plan.Expr) bool {
+	switch e := e.(type) {
+	case *plan.Call:
+		return !slices.Contains([]string{"coalesce", "head", "last", "tail"}, e.Fn.Name)
+	case *plan.Binary, *plan.List, *plan.Map, *plan.ListComp, *plan.Slice, *plan.Reduce:
+		return true
+	}
+	return false
+}
+
+func (x *run) compute(e plan.Expr, w row) (any, error) {
+	switch e := e.(type) {
 	case *plan.Prop:
 		of, err := x.eval(e.Of, w)
 		if err != nil {
@@ -149,6 +186,9 @@ func (x *run) binary(e *plan.Binary, w row) (any, error) {
 }
 
 func (x *run) operate(op ast.Op, l, r any) (any, error) {
+	if _, err := x.r.Live(x.ctx); err != nil { // operands may be long
+		return nil, err
+	}
 	if op == ast.Regex {
 		return x.patterns.Matches(l, r)
 	}
@@ -287,8 +327,9 @@ func (x *run) listComp(e *plan.ListComp, w row) (any, error) {
 	if !ok || err != nil {
 		return nil, err
 	}
-	out := make([]any, 0, len(items))
+	out := []any{}
 	for _, item := range items {
+		before := x.r.Computed()
 		w[e.Slot.N] = item
 		ok, err := x.holds(e.Where, w)
 		if err != nil {
@@ -303,6 +344,9 @@ func (x *run) listComp(e *plan.ListComp, w row) (any, error) {
 			}
 		}
 		out = append(out, item)
+		if err := x.r.Compute(before + value.CellBytes + value.Size(item)); err != nil {
+			return nil, err
+		}
 	}
 	return out, nil
 }
@@ -340,7 +384,9 @@ func (x *run) reduce(e *plan.Reduce, w row) (any, error) {
 	if !ok || err != nil {
 		return nil, err
 	}
+	before := x.r.Computed()
 	for _, item := range items {
+		x.r.Discard(before) // what was folded so far becomes a part of the next value, or is gone
 		w[e.Acc.N], w[e.Slot.N] = acc, item
 		if acc, err = x.eval(e.Yield, w); err != nil {
 			return nil, err

@@ -20,12 +20,18 @@ type flow struct {
 	bound []column     // for each of binds
 }
 
+// push gives a step a batch. What it computes is gone afterwards, or charged by who keeps it.
+func (x *run) push(to step, b batch) error {
+	defer x.r.Discard(x.r.Computed())
+	return to.push(b)
+}
+
 // pass pushes a batch, if it has rows.
 func (f *flow) pass(b batch) error {
 	if b.n == 0 {
 		return nil
 	}
-	return f.next.push(b)
+	return f.x.push(f.next, b)
 }
 
 // emit adds a row and pushes a full batch.
@@ -74,14 +80,14 @@ func (f *flow) flush() error {
 	if len(f.rows) > 0 {
 		b := batchOf(f.rows...)
 		f.rows = f.rows[:0]
-		return f.next.push(b)
+		return f.pass(b)
 	}
 	b := f.trunk.pick(f.from)
 	for k, slot := range f.binds {
 		b.cols[slot.N], f.bound[k] = f.bound[k], nil
 	}
 	f.from = f.from[:0]
-	return f.next.push(b)
+	return f.pass(b)
 }
 
 // finish pushes what there is and ends the next step. That nobody wants more is no error here.

@@ -24,7 +24,7 @@ type group struct {
 }
 
 func newAggregateStep(f flow, op *plan.Aggregate) *aggregateStep {
-	exprs := assigned(op.Keys)
+	exprs := plan.Assigned(op.Keys)
 	for _, a := range op.Aggs {
 		exprs = append(exprs, a.Args...)
 	}
@@ -47,7 +47,7 @@ func (s *aggregateStep) push(b batch) error {
 
 // groupsOf returns the group of each row.
 func (s *aggregateStep) groupsOf(b batch) ([]*group, error) {
-	keys, err := s.x.columns(assigned(s.op.Keys), b)
+	keys, err := s.x.columns(plan.Assigned(s.op.Keys), b)
 	if err != nil {
 		return nil, err
 	}
@@ -68,6 +68,7 @@ func (s *aggregateStep) groupsOf(b batch) ([]*group, error) {
 		for k, a := range s.op.Keys {
 			g.w[a.To.N] = keys[k].at(i)
 		}
+		g.w = s.x.r.Keep(g.w)
 		s.groups[string(key)], out[i] = g, g
 		s.held += int64(2*len(key)) + rowBytes(g.w) + 96
 	}
@@ -93,6 +94,9 @@ func (s *aggregateStep) add(k int, b batch, groups []*group) error {
 	var args []any
 	for i, g := range groups {
 		args = across(args[:0], cols, i)
+		if a.Fn.Name != "count" {
+			args = s.x.r.Keep(args)
+		}
 		if err := g.state[k].Add(args); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/codegraphdb/codegraph/query/fragment"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
 )
@@ -50,18 +51,53 @@ func (p *Profile) Of(what any) *Figures {
 func (p *Profile) Watch(r read.ShardRead) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.now == nil {
-		return
+	if p.now != nil {
+		p.now.asked(r)
 	}
-	if p.now.Shards == nil {
-		p.now.Shards = map[uint64]*read.ShardRead{}
+}
+
+func (f *Figures) asked(r read.ShardRead) {
+	if f.Shards == nil {
+		f.Shards = map[uint64]*read.ShardRead{}
 	}
-	s := p.now.Shards[r.Shard]
+	s := f.Shards[r.Shard]
 	if s == nil {
 		s = &read.ShardRead{Shard: r.Shard}
-		p.now.Shards[r.Shard] = s
+		f.Shards[r.Shard] = s
 	}
 	s.Requests, s.Rows, s.Edges = s.Requests+r.Requests, s.Rows+r.Rows, s.Edges+r.Edges
+}
+
+// lines returns what the lines of a plan took on the one shard that was read.
+func (p *Profile) lines(q *plan.Query) (out []fragment.Step) {
+	if p == nil {
+		return nil
+	}
+	for _, l := range q.Lines() {
+		f := p.Of(l.Of)
+		s := fragment.Step{Rows: f.Rows, Batches: f.Batches, Nanos: int64(f.Time), Memory: f.Memory}
+		for _, r := range f.Shards {
+			s.Read = *r
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// add takes in the lines of another node. Times are summed up, although they ran side by side.
+func (p *Profile) add(q *plan.Query, shard uint64, steps []fragment.Step) {
+	if p == nil || len(steps) == 0 {
+		return
+	}
+	lines := q.Lines()
+	for i, s := range steps[:min(len(steps), len(lines))] {
+		f := p.Of(lines[i].Of)
+		f.Rows, f.Batches, f.Time = f.Rows+s.Rows, f.Batches+s.Batches, f.Time+time.Duration(s.Nanos)
+		f.Memory = max(f.Memory, s.Memory)
+		if s.Read.Shard = shard; s.Read.Requests > 0 {
+			f.asked(s.Read)
+		}
+	}
 }
 
 // turn says whose time it is from now on, and returns whose it was.

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 
+	"github.com/codegraphdb/codegraph/query/fragment"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
@@ -15,29 +16,27 @@ type RunOptions struct {
 	Procedures func(name string) *Procedure // nil if there is none of the name
 	Sink       func(read.Batch) error
 	OnBound    func(error) error // nil to go on with a partial answer
-	Profile    *Profile          // nil if nobody asks what the steps take
+	// Request returns the text and the statistics that the plan was made of, for other nodes.
+	Request func() *fragment.Request
+	Profile *Profile // nil if nobody asks what the steps take
 }
 
 // Run runs a plan and passes its rows to sink in batches. It returns errors of bounds as they are:
 // with a partial answer allowed, OnBound turns them into nil and the query finishes what it has.
 func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) error {
-	r.Begin(ctx, opts.Env)
-	if opts.Profile != nil {
-		opts.Profile.reader = r
-	}
 	out := &output{left: r.Limits().MaxRows}
 	if q.Distinct {
 		out.seen = rowSet{}
 	}
 	for _, part := range q.Parts {
-		x := &run{r: r, opts: &opts, ctx: ctx, width: part.Width, profile: opts.Profile, within: part}
+		x := newRun(ctx, r, q, part, &opts)
 		out.x, out.slots, out.need = x, part.Out, plan.NeedRows(part.Out)
 		out.sink = opts.Profile.returned(part, opts.Sink)
 		first, err := x.build(part.Ops, out)
 		if err != nil {
 			return err
 		}
-		err = first.push(nulls(part.Width))
+		err = x.push(first, nulls(part.Width))
 		if err == errDone {
 			err = nil
 		}
@@ -56,6 +55,16 @@ func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) er
 		return nil
 	}
 	return nil
+}
+
+func newRun(ctx context.Context, r *read.Reader, q *plan.Query, part *plan.Part,
+	opts *RunOptions) *run {
+	r.Begin(ctx, opts.Env)
+	if opts.Profile != nil {
+		opts.Profile.reader = r
+	}
+	return &run{r: r, opts: opts, ctx: ctx, query: q, part: part, width: part.Width,
+		profile: opts.Profile, within: part}
 }
 
 // output is the last step: it makes values of an answer out of rows.
@@ -96,18 +105,34 @@ func (o *output) push(b batch) error {
 
 func (o *output) finish() error { return nil }
 
+// answerBytes is the size from which a batch of an answer ends early: rows may share a long list,
+// of which the answer has a copy for each.
+const answerBytes = 1 << 20
+
 // answer passes the columns that are returned to the sink.
-func (o *output) answer(b batch) (err error) {
-	if err := o.x.prepare(b, o.need); err != nil {
-		return err
+func (o *output) answer(b batch) error {
+	err := o.x.prepare(b, o.need)
+	for from, to := 0, 0; err == nil && to < b.n; from = to {
+		bytes := int64(0)
+		for ; to < b.n && bytes < answerBytes; to++ {
+			for _, slot := range o.slots {
+				bytes += value.Size(b.cols[slot].at(to))
+			}
+		}
+		err = o.send(b, from, to)
 	}
+	return err
+}
+
+func (o *output) send(b batch, from, to int) (err error) {
 	out := make(read.Batch, len(o.slots))
 	for j, slot := range o.slots {
 		c := b.cols[slot]
-		if out[j], err = fill(b.n, func(i int) (any, error) { return read.Answer(c.at(i)) }); err != nil {
+		out[j], err = fill(to-from, func(i int) (any, error) { return read.Answer(c.at(from + i)) })
+		if err != nil {
 			return err
 		}
 	}
-	o.left -= b.n
+	o.left -= to - from
 	return o.sink(out)
 }

@@ -131,9 +131,10 @@ type scanStep struct {
 	index *plan.IndexScan // nil: by label
 	need  *plan.Need
 
-	asked  bool
-	cached map[string][]*read.Vertex
-	at     int // Reader.writes when they were found
+	byShard bool // it is the scan of an Exchange
+	asked   bool
+	cached  map[string][]*read.Vertex
+	at      int // Reader.writes when they were found
 	// other is the repository that the row at hand asks for, if there is none of that name: then it
 	// can only be a property that Cypher gave.
 	other any
@@ -141,6 +142,9 @@ type scanStep struct {
 
 func newScanStep(f flow, op *plan.LabelScan, index *plan.IndexScan) *scanStep {
 	s := &scanStep{flow: f, op: op, index: index, need: plan.NeedOf(op.Repo)}
+	if x, ok := f.x.part.Ops[0].(*plan.Exchange); ok {
+		s.byShard = f.x.within == x.Ops[0]
+	}
 	if index != nil {
 		s.need = plan.NeedOf(op.Repo, index.By)
 	}
@@ -153,7 +157,7 @@ func (s *scanStep) push(b batch) error {
 	}
 	s.begin(b, s.op.To)
 	for i := range b.n {
-		if err := s.row(i, b.n == 1 && !s.asked); err != nil {
+		if err := s.row(i, s.byShard || b.n == 1 && !s.asked); err != nil {
 			return err
 		}
 	}
@@ -187,7 +191,7 @@ func (s *scanStep) row(at int, single bool) error {
 		return nil
 	}
 	if len(specs) > 1 {
-		emit = once(emit)
+		emit = s.once(emit)
 	}
 	for i := range specs {
 		if single {
@@ -202,15 +206,17 @@ func (s *scanStep) row(at int, single bool) error {
 	return nil
 }
 
-// once passes on each vertex once.
-func once(emit func([]*read.Vertex) error) func([]*read.Vertex) error {
-	seen := map[*read.Vertex]bool{}
+// once passes on each vertex once. By labels only those are found twice that Cypher gave some.
+func (s *scanStep) once(emit func([]*read.Vertex) error) func([]*read.Vertex) error {
+	seen := map[graph.VertexID]bool{}
 	return func(vs []*read.Vertex) error {
 		var fresh []*read.Vertex
 		for _, v := range vs {
-			if !seen[v] {
-				seen[v] = true
-				fresh = append(fresh, v)
+			if seen[v.ID] {
+				continue
+			}
+			if fresh = append(fresh, v); s.index != nil || v.Props == nil || len(v.Props.Labels) > 0 {
+				seen[v.ID] = true
 			}
 		}
 		return emit(fresh)
@@ -225,6 +231,9 @@ func (s *scanStep) specs(w row) ([]graph.ScanSpec, error) {
 	}
 	if s.other != nil {
 		return otherSpecs(s.op.Labels), nil
+	}
+	if s.op.Pointed {
+		return labelSpecs(nil, 0), nil
 	}
 	if s.index == nil {
 		return labelSpecs(s.op.Labels, repo), nil
@@ -313,6 +322,9 @@ func labelSpecs(l *plan.Labels, repo graph.RepoID) []graph.ScanSpec {
 }
 
 func (s *scanStep) scan(spec *graph.ScanSpec, emit func([]*read.Vertex) error) error {
+	if s.byShard {
+		spec.Shard = s.x.shard
+	}
 	if s.op.Pointed {
 		return s.scanPointed(emit)
 	}

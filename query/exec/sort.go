@@ -27,6 +27,8 @@ type sortRow struct {
 	seq  int64
 }
 
+func (r *sortRow) bytes() int64 { return rowBytes(r.w) + rowBytes(r.keys) + 40 }
+
 func newSortStep(f flow, op *plan.Sort) (*sortStep, error) {
 	s := &sortStep{flow: f, op: op, keep: -1}
 	for _, k := range op.Keys {
@@ -34,20 +36,11 @@ func newSortStep(f flow, op *plan.Sort) (*sortStep, error) {
 		s.heap.desc = append(s.heap.desc, k.Desc)
 	}
 	s.need = plan.NeedOf(s.keys...)
-	if op.Limit == nil {
-		return s, nil
+	var err error
+	if op.Limit != nil {
+		s.keep, err = f.x.wanted(op.Skip, op.Limit)
 	}
-	for i, e := range []plan.Expr{op.Limit, op.Skip} {
-		if e == nil {
-			continue
-		}
-		n, err := f.x.count(e, [...]string{"LIMIT", "SKIP"}[i])
-		if err != nil {
-			return nil, err
-		}
-		s.keep = max(s.keep, 0) + n
-	}
-	return s, nil
+	return s, err
 }
 
 func (s *sortStep) push(b batch) error {
@@ -67,10 +60,10 @@ func (s *sortStep) push(b batch) error {
 			s.heap.compare(r, s.heap.rows[0]) >= 0 {
 			continue
 		}
-		r.w, next = b.row(i), &sortRow{}
-		charge := rowBytes(r.w) + int64(len(r.keys))*16 + 64
+		r.w, r.keys, next = s.x.r.Keep(b.row(i)), s.x.r.Keep(r.keys), &sortRow{}
+		charge := r.bytes()
 		if s.keep > 0 && int64(len(s.heap.rows)) == s.keep {
-			charge -= rowBytes(s.heap.rows[0].w) + int64(len(r.keys))*16 + 64
+			charge -= s.heap.rows[0].bytes()
 			s.heap.rows[0] = r
 			heap.Fix(&s.heap, 0)
 		} else if s.keep > 0 {

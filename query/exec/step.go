@@ -2,6 +2,7 @@ package exec
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -45,6 +46,8 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 		return newScanStep(f, &plan.LabelScan{To: op.To, Labels: op.Labels, Repo: op.Repo}, op), nil
 	case *plan.LabelScan:
 		return newScanStep(f, op, nil), nil
+	case *plan.Exchange:
+		return newExchangeStep(f, op)
 	case *plan.CountScan:
 		return &countStep{flow: f, op: op}, nil
 	case *plan.Expand:
@@ -76,7 +79,7 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 func (x *run) projectionStep(op plan.Op, f flow) (step, error) {
 	switch op := op.(type) {
 	case *plan.Project:
-		return &projectStep{flow: f, items: op.Items, need: plan.NeedOf(assigned(op.Items)...)}, nil
+		return &projectStep{flow: f, items: op.Items, need: plan.NeedOf(plan.Assigned(op.Items)...)}, nil
 	case *plan.Aggregate:
 		return newAggregateStep(f, op), nil
 	case *plan.Distinct:
@@ -87,7 +90,7 @@ func (x *run) projectionStep(op plan.Op, f flow) (step, error) {
 		n, err := x.count(op.N, "SKIP")
 		return &skipStep{flow: f, n: n, counts: counts{row: op.Row}}, err
 	case *plan.Limit:
-		n, err := x.count(op.N, "LIMIT")
+		n, err := x.wanted(op.Skip, op.N)
 		return &limitStep{flow: f, n: n, counts: counts{row: op.Row}}, err
 	case *plan.Unwind:
 		return &unwindStep{flow: f, op: op, need: plan.NeedOf(op.List)}, nil
@@ -106,14 +109,6 @@ func (x *run) projectionStep(op plan.Op, f flow) (step, error) {
 	return nil, graph.Errorf("query.Run", graph.KindInternal, "no way to run %T", op)
 }
 
-func assigned(items []plan.Assign) []plan.Expr {
-	out := make([]plan.Expr, len(items))
-	for i, a := range items {
-		out[i] = a.Expr
-	}
-	return out
-}
-
 // count computes a number of rows.
 func (x *run) count(e plan.Expr, clause string) (int64, error) {
 	v, err := x.eval(e, make(row, x.width))
@@ -121,6 +116,16 @@ func (x *run) count(e plan.Expr, clause string) (int64, error) {
 		return 0, err
 	}
 	return value.RowCount(clause, v)
+}
+
+// wanted computes how many rows SKIP, which may be nil, and LIMIT take together.
+func (x *run) wanted(skip, limit plan.Expr) (int64, error) {
+	n, err := x.count(limit, "LIMIT")
+	if err != nil || skip == nil {
+		return n, err
+	}
+	skipped, err := x.count(skip, "SKIP")
+	return n + min(skipped, math.MaxInt64-n), err
 }
 
 // filterStep keeps the rows for which all conditions are true.
@@ -204,7 +209,7 @@ func (s *projectStep) push(b batch) error {
 	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	values, err := s.x.columns(assigned(s.items), b)
+	values, err := s.x.columns(plan.Assigned(s.items), b)
 	if err != nil {
 		return err
 	}
@@ -222,13 +227,22 @@ type unwindStep struct {
 	need *plan.Need
 }
 
+// mostUnwound is how many bytes of lists may wait for their last rows to be passed on.
+const mostUnwound = 256 << 10
+
 func (s *unwindStep) push(b batch) error {
 	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
 	s.begin(b, s.op.To)
-	w := make(row, s.x.width)
-	for i := range b.n { // lists may be long: one at a time
+	w, before := make(row, s.x.width), s.x.r.Computed()
+	for i := range b.n {
+		if s.x.r.Computed()-before > mostUnwound {
+			if err := s.flush(); err != nil {
+				return err
+			}
+			s.x.r.Discard(before)
+		}
 		v, err := s.x.eval(s.op.List, b.load(w, i))
 		if err != nil {
 			return err

@@ -45,7 +45,7 @@ func (b *body) run(in batch) error {
 	in.cols[b.op.Row.N], b.batch = numbers, in
 	for i, part := range b.parts {
 		if i < len(b.op.Parts) {
-			if err := part.push(in.shared()); err != nil {
+			if err := b.x.push(part, in.shared()); err != nil {
 				return err
 			}
 		}
@@ -153,6 +153,7 @@ type collectStep struct {
 	need  *plan.Need
 	count []int64
 	lists [][]any
+	held  int64 // by lists
 }
 
 func newCollectStep(f flow, op *plan.Collect) (*collectStep, error) {
@@ -166,6 +167,7 @@ func newCollectStep(f flow, op *plan.Collect) (*collectStep, error) {
 }
 
 func (s *collectStep) push(b batch) error {
+	defer func() { s.x.r.Release(s.held); s.held = 0 }()
 	s.count, s.lists = make([]int64, b.n), make([][]any, b.n)
 	if err := s.sub.run(b); err != nil {
 		return err
@@ -203,7 +205,9 @@ func (s *collectEnd) push(b batch) error {
 	for i := 0; err == nil && i < b.n; i++ {
 		list := &s.lists[numbers[i].(int64)]
 		*list = append(*list, values.at(i))
-		err = s.x.r.Charge(24 + value.Size(values.at(i)))
+		bytes := 24 + value.Size(values.at(i))
+		s.held += bytes
+		err = s.x.r.Charge(bytes)
 	}
 	return err
 }

@@ -17,6 +17,7 @@ import (
 // query/reference.
 type Engine struct {
 	Shards int  // 0 stands for 1
+	Remote int  // so many of them are on other nodes
 	Plain  bool // see query.Env
 	// Cached keeps plans and runs each query twice: what counts is the second answer.
 	Cached  bool
@@ -29,6 +30,9 @@ type Engine struct {
 	plans     *query.Plans
 	// spoil, if set, plants a bug: it changes what the engine sees.
 	spoil func(*seen)
+	// disturb, if set, changes what another node replies.
+	disturb            func(*replies)
+	fragments, refused int // that other nodes ran, and did not
 }
 
 // Reset implements tck.Database.
@@ -54,8 +58,8 @@ func (e *Engine) Run(text string, params map[string]any) (*tck.Result, error) {
 		}
 	}
 	e.Own++
-	env := &query.Env{Source: e.source, Snapshot: &query.Snapshot{}, Procedures: e.procedure,
-		Functions: e.reference.Functions(), Plain: e.Plain, Plans: e.plans}
+	env := &query.Env{Source: spread{e.source, e}, Snapshot: &query.Snapshot{},
+		Procedures: e.procedure, Functions: e.reference.Functions(), Plain: e.Plain, Plans: e.plans}
 	if e.Counted {
 		env.Statistics = e.source.Statistics()
 	}

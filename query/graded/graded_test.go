@@ -30,9 +30,9 @@ func TestFeatures(t *testing.T) {
 
 func engines() map[string]*Engine {
 	return map[string]*Engine{
-		"one shard": {}, "8 shards": {Shards: 8}, "plain": {Shards: 3, Plain: true},
-		"plan cache":           {Cached: true},
-		"statistics, profiled": {Shards: 3, Counted: true, Profile: true},
+		"one shard": {}, "8 shards": {Shards: 8, Remote: 5}, "plain": {Shards: 3, Plain: true},
+		"plan cache":           {Cached: true, Remote: 1},
+		"statistics, profiled": {Shards: 3, Remote: 2, Counted: true, Profile: true},
 	}
 }
 
@@ -94,6 +94,9 @@ func TestRandomQueries(t *testing.T) {
 		if query := compare(t, e, 60); query != "" {
 			t.Errorf("%s: the engine and the reference disagree on\n%s\n%q\n%q", name, query,
 				rows(t, e, query), rows(t, &e.reference, query))
+		}
+		if e.Remote > 0 && (e.fragments < 500 || e.refused > 0) {
+			t.Errorf("%s: other nodes ran %d fragments and refused %d", name, e.fragments, e.refused)
 		}
 	}
 }

@@ -43,11 +43,14 @@ func (g *Graph) Join(src, dst graph.VertexID, h graph.HalfEdge) {
 // IDs lists the vertices in the order of scans: by shard, then by id.
 func (g *Graph) IDs() []graph.VertexID {
 	return slices.SortedFunc(maps.Keys(g.Vertices), func(a, b graph.VertexID) int {
-		return cmp.Or(cmp.Compare(g.shard(a), g.shard(b)), bytes.Compare(a[:], b[:]))
+		return cmp.Or(cmp.Compare(g.ShardOf(a), g.ShardOf(b)), bytes.Compare(a[:], b[:]))
 	})
 }
 
-func (g *Graph) shard(id graph.VertexID) int { return int(id.Slot()) % max(g.Shards, 1) }
+// ShardOf returns the shard of a vertex; they count from 1.
+func (g *Graph) ShardOf(id graph.VertexID) uint64 {
+	return uint64(1 + int(id.Slot())%max(g.Shards, 1))
+}
 
 // Lookup implements exec.Source.
 func (g *Graph) Lookup(ctx context.Context, ids []graph.VertexID, _ bool) ([]graph.Vertex, error) {
@@ -66,9 +69,12 @@ func (g *Graph) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
 	const page = 3 // so that small graphs take several
 	var all []graph.Vertex
-	found := map[int]int{} // by shard
+	found := map[uint64]int{} // by shard
 	for _, id := range g.IDs() {
-		shard := g.shard(id)
+		shard := g.ShardOf(id)
+		if spec.Shard != 0 && spec.Shard != shard {
+			continue
+		}
 		if v := g.Vertices[id]; spec.Finds(v) && (spec.Limit == 0 || found[shard] < spec.Limit) {
 			found[shard]++
 			all = append(all, *v)

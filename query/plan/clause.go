@@ -14,7 +14,8 @@ import (
 type Options struct {
 	check.Options
 	// Plain leaves out what makes a query fast: indexes but that of all vertices, searches that meet
-	// each vertex once, counting without reading. The rows are the same, so tests compare the two.
+	// each vertex once, counting without reading, steps on shards. The rows are the same, so tests
+	// compare the two.
 	Plain bool
 	// Statistics say what the graph is like; nil: nothing is known of it.
 	Statistics *statistics.Graph
@@ -54,6 +55,9 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 		ops, columns := b.part(&stmt.Parts[i])
 		if !q.Writes { // it searches when all rows have come, and would see what they change
 			ops = countReached(ops)
+		}
+		if !q.Writes && !o.Plain { // shards do not know what a query has changed
+			ops = b.distribute(ops, slotsOf(columns))
 		}
 		part := &Part{Ops: ops, Width: s.width}
 		for _, c := range columns {

@@ -6,6 +6,7 @@
 //	pattern.go                 the vertices, edges and conditions of a MATCH
 //	order.go, access.go        where it begins, which edge is followed next
 //	estimate.go                how many rows steps give, by the statistics of the graph
+//	exchange.go                which steps run on the shards
 //	search.go                  searches for shortest paths
 //	subquery.go                what runs for each row
 //	bind_expr.go               expressions
@@ -22,4 +23,6 @@
 //	    are not used twice.
 //	L5  A step in a subquery that holds rows back (Aggregate, Distinct, Skip, Limit) treats those of
 //	    each row around the subquery apart, so that one run serves a whole batch.
+//	L6  The steps of an Exchange read nothing but the vertices that its scan finds and their edges,
+//	    which lie in the same shard, and give the same rows whenever they run.
 package plan

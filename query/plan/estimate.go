@@ -70,6 +70,8 @@ func (e *estimator) step(op Op, rows float64) float64 {
 			e.work = float64(e.work + rows*float64(e.stats.Edges(0, 0, true, false)))
 		}
 		return rows * e.vertices(op.Labels)
+	case *Exchange:
+		return e.steps(op.Ops, rows)
 	case *Expand:
 		return rows * e.expand(op)
 	case *Shortest:

@@ -30,7 +30,7 @@ type Part struct {
 
 // Op is one step. It takes rows and gives rows; the first one of a part takes one row of nulls.
 //
-//	finding     *Seek *IndexScan *LabelScan *CountScan
+//	finding     *Seek *IndexScan *LabelScan *CountScan *Exchange
 //	following   *Expand *CountReach *Ends *Shortest *Repeat *Choose *MakePath
 //	computing   *Filter *Project *Aggregate *Distinct *Sort *Skip *Limit *Unwind
 //	subqueries  *Optional *Collect *CallQuery *Procedure
@@ -72,6 +72,13 @@ type CountScan struct {
 	To     *Slot
 	Labels *Labels
 	Repo   Expr
+}
+
+// Exchange runs steps on each shard, where the shard is, and goes on with their rows in the order
+// of the shards. It is the first step of its part; the first of its own is a scan.
+type Exchange struct {
+	Ops    []Op
+	Passes []*Slot // what later steps read; the other slots are null
 }
 
 // Expand follows edges from a vertex.
@@ -159,6 +166,15 @@ type Assign struct {
 	Expr Expr
 }
 
+// Assigned returns the expressions of assignments.
+func Assigned(items []Assign) []Expr {
+	out := make([]Expr, len(items))
+	for i, a := range items {
+		out[i] = a.Expr
+	}
+	return out
+}
+
 // Project computes values.
 type Project struct{ Items []Assign }
 
@@ -204,10 +220,11 @@ type Skip struct {
 	Row *Slot
 }
 
-// Limit keeps the first rows.
+// Limit keeps the first rows: N of them, and as many as Skip, if not nil, leaves out later.
 type Limit struct {
-	N   Expr
-	Row *Slot
+	Skip Expr
+	N    Expr
+	Row  *Slot
 }
 
 // Unwind makes a row of each element of a list.
@@ -272,6 +289,7 @@ type ProcedureColumn struct {
 	To     *Slot
 }
 
+func (*Exchange) step()   {}
 func (*Seek) step()       {}
 func (*IndexScan) step()  {}
 func (*LabelScan) step()  {}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -103,6 +104,9 @@ func (p *printer) op(op Op, depth int) {
 		p.line(depth, "scan %s%s%s", element(op.To, op.Labels), pointed, repoText(op.Repo))
 	case *CountScan:
 		p.line(depth, "count %s as %s%s", element(&Slot{}, op.Labels), op.To.Name, repoText(op.Repo))
+	case *Exchange:
+		p.line(depth, "exchange %s from each shard", cmp.Or(slotNames(op.Passes), "rows"))
+		p.ops(op.Ops, depth+1)
 	case *Expand, *CountReach, *Ends, *Shortest, *Repeat, *Choose:
 		p.followOp(op, depth)
 	case *Filter:
@@ -195,11 +199,7 @@ func (p *printer) projectionOp(op Op, depth int) {
 		}
 		p.line(depth, "aggregate %s%s", strings.Join(aggs, ", "), by)
 	case *Distinct:
-		var names []string
-		for _, s := range op.Slots {
-			names = append(names, s.Name)
-		}
-		p.line(depth, "distinct %s", strings.Join(names, ", "))
+		p.line(depth, "distinct %s", slotNames(op.Slots))
 	case *Sort:
 		var keys []string
 		for _, k := range op.Keys {
@@ -217,7 +217,11 @@ func (p *printer) projectionOp(op Op, depth int) {
 	case *Skip:
 		p.line(depth, "skip %s", Text(op.N))
 	case *Limit:
-		p.line(depth, "limit %s", Text(op.N))
+		n := op.N
+		if op.Skip != nil {
+			n = &Binary{ast.Add, op.Skip, n}
+		}
+		p.line(depth, "limit %s", Text(n))
 	case *Unwind:
 		p.line(depth, "unwind %s AS %s", Text(op.List), op.To.Name)
 	default:
@@ -253,15 +257,19 @@ func repoText(e Expr) string {
 	return " in repo " + Text(e)
 }
 
-func uniqueText(slots []*Slot) string {
+func slotNames(slots []*Slot) string {
 	var names []string
 	for _, s := range slots {
 		names = append(names, s.Name)
 	}
-	if len(names) == 0 {
+	return strings.Join(names, ", ")
+}
+
+func uniqueText(slots []*Slot) string {
+	if len(slots) == 0 {
 		return ""
 	}
-	return " other than " + strings.Join(names, ", ")
+	return " other than " + slotNames(slots)
 }
 
 func (op *Expand) verb() string {

@@ -210,6 +210,6 @@ func (b *binder) bounds(p *ast.Projection, pr *projected) {
 		pr.ops = append(pr.ops, &Skip{skip, b.row})
 	}
 	if limit != nil {
-		pr.ops = append(pr.ops, &Limit{limit, b.row})
+		pr.ops = append(pr.ops, &Limit{N: limit, Row: b.row})
 	}
 }

@@ -5,6 +5,7 @@
 //	source.go, walk.go      what a query reads from
 //	reader.go, budget.go    the reader of one question, its bounds
 //	vertex.go, edge.go      vertices and edges as a running query holds them
+//	page.go                 those that it holds only while a scan passes them
 //	path.go                 a search from both ends
 //	result.go               vertices, edges and paths in an answer
 //
@@ -12,6 +13,7 @@
 //
 //	R1  A Reader counts all vertices, edges and memory, and fails with an error of kind limit,
 //	    deadline or canceled when a bound is met.
-//	R2  There is one Vertex per id, so that pointers are compared.
+//	R2  There is one Vertex per id, so that pointers are compared; and another one within a page,
+//	    which is compared only with those of the page.
 //	R3  Ids first: properties are fetched in batches, and may be dropped at any time to save memory.
 package read

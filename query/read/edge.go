@@ -64,6 +64,17 @@ func HoldEdge(from, to *Vertex, h *graph.HalfEdge) *EdgeHandle {
 	return e
 }
 
+// Half returns the edge as its source has it, without places: what HoldEdge takes.
+func (e *EdgeHandle) Half() graph.HalfEdge {
+	h := graph.HalfEdge{Type: e.kind, Out: true, Other: e.Dst.ID, Resolution: e.resolution,
+		Provenance: e.provenance, Confidence: e.confidence, Count: e.count, ID: e.ID,
+		Properties: e.Properties}
+	if e.Type != e.kind.String() {
+		h.TypeName = e.Type
+	}
+	return h
+}
+
 // Given returns what Cypher gave the edge. Rows may hold it several times: what a query that writes
 // has done to it is told by the draft.
 func (e *EdgeHandle) Given() (props graph.Properties, gone bool) {

@@ -34,8 +34,10 @@ type Reader struct {
 	Writes int             // how often it has changed something: what was read before is old
 
 	vertices  handles
+	page      page
 	held      int64 // bytes by Charge and by vertices
 	propsHeld int64
+	computed  int64 // the part of held that Compute has told of
 	most      int64 // held at one time since Mark
 	lent      int64 // by the node
 	cost      Cost
@@ -63,6 +65,9 @@ func (r *Reader) Begin(ctx context.Context, env *value.Env) { r.ctx, r.env = ctx
 
 // Limits returns the bounds, with defaults filled in.
 func (r *Reader) Limits() Limits { return r.limits }
+
+// Source returns what is read from.
+func (r *Reader) Source() Source { return r.src }
 
 // Snapshot says what is read.
 func (r *Reader) Snapshot() *Snapshot { return r.snap }
@@ -99,9 +104,9 @@ func (r *Reader) Live(ctx context.Context) (context.Context, error) {
 
 // Vertex returns the handle of an id.
 func (r *Reader) Vertex(id graph.VertexID) *Vertex {
-	v, fresh := r.vertices.of(id)
+	v, fresh := r.table().of(id)
 	if fresh {
-		v.Content, v.r = v, r
+		v.Content, v.r, v.paged = v, r, r.page.open
 		r.held += handleBytes
 	}
 	return v
@@ -118,6 +123,27 @@ func (r *Reader) Charge(n int64) error {
 
 // Release gives back n bytes that were charged.
 func (r *Reader) Release(n int64) { r.held -= n }
+
+// Computed returns what Compute was told last.
+func (r *Reader) Computed() int64 { return r.computed }
+
+// Compute says how many bytes the values of expressions take now. This bound holds even while the
+// query drains: a few characters can double a value again and again.
+func (r *Reader) Compute(bytes int64) error {
+	more := bytes - r.computed
+	r.computed = bytes
+	if err := r.Charge(more); err != nil || bytes <= r.limits.MaxMemory {
+		return err
+	}
+	return memoryLimit(r.limits.MaxMemory)
+}
+
+// Discard says that no more than so many bytes of those values are left.
+func (r *Reader) Discard(left int64) {
+	if left < r.computed {
+		r.held, r.computed = r.held-r.computed+left, left
+	}
+}
 
 // Mark returns what the query holds, and the most that it held at one time since the last call.
 func (r *Reader) Mark() (held, most int64) {
@@ -163,21 +189,27 @@ func (r *Reader) borrow() error {
 
 // dropProps forgets all properties; they are fetched again where they are needed.
 func (r *Reader) dropProps() {
-	for _, v := range r.vertices.slots {
-		if v != nil {
-			v.Props, v.doc = nil, false
+	for _, table := range [][]*Vertex{r.vertices.slots, r.page.vertices.slots} {
+		for _, v := range table {
+			if v != nil {
+				v.Props, v.doc = nil, false
+			}
 		}
 	}
-	r.propsHeld = 0
+	r.propsHeld, r.page.propsHeld = 0, 0
 }
 
 // SetProps stores the properties of a vertex.
 func (r *Reader) SetProps(v *Vertex, p *graph.Vertex, doc bool) {
+	bytes := int64(len(p.Doc))
 	if v.Props == nil {
-		r.propsHeld += propsBytes + int64(len(p.Key)+len(p.Name)+len(p.Path)+len(p.Signature)+
-			len(p.Doc)+len(p.Labels)*16) + PropertyBytes(p.Properties)
+		bytes += propsBytes + int64(len(p.Key)+len(p.Name)+len(p.Path)+len(p.Signature)+
+			len(p.Labels)*16) + PropertyBytes(p.Properties)
 	} else {
-		r.propsHeld += int64(len(p.Doc) - len(v.Props.Doc))
+		bytes -= int64(len(v.Props.Doc))
+	}
+	if r.propsHeld += bytes; v.paged {
+		r.page.propsHeld += bytes
 	}
 	v.Props, v.doc = p, doc
 }
@@ -202,10 +234,13 @@ func (r *Reader) Note(kind plan.DoubtKind, name string) {
 	r.met[kind][name] = true
 }
 
+// Met tells whether a name in doubt was noted.
+func (r *Reader) Met(d plan.Doubt) bool { return r.met[d.Kind][d.Name] }
+
 // Lacks tells whether the graph seems to lack a name in doubt, after the query has run: no vertex
 // has the label, or the query met no edge of the type and no such property.
 func (r *Reader) Lacks(ctx context.Context, d plan.Doubt) bool {
-	if r.met[d.Kind][d.Name] {
+	if r.Met(d) {
 		return false
 	}
 	if d.Kind != plan.DoubtLabel {
@@ -298,13 +333,12 @@ func (r *Reader) Scan(ctx context.Context, spec *graph.ScanSpec,
 	if err != nil {
 		return err
 	}
-	seen := map[*Vertex]struct{}{}
 	var failed error
 	err = r.src.Scan(ctx, spec, func(found []graph.Vertex) error {
 		if spec.Index == graph.IndexLabel && len(found) > 0 {
 			r.Note(plan.DoubtLabel, spec.Value)
 		}
-		failed = r.scanned(found, spec.Doc, seen, yield)
+		failed = r.scanned(found, spec.Doc, yield)
 		if failed == nil {
 			_, failed = r.Live(ctx)
 		}
@@ -319,22 +353,17 @@ func (r *Reader) Scan(ctx context.Context, spec *graph.ScanSpec,
 	return nil
 }
 
-func (r *Reader) scanned(found []graph.Vertex, doc bool, seen map[*Vertex]struct{},
-	yield func([]*Vertex) error) error {
-	const seenBytes = 24
+func (r *Reader) scanned(found []graph.Vertex, doc bool, yield func([]*Vertex) error) error {
 	for len(found) > 0 {
 		if err := r.roomForProps(); err != nil {
 			return err
 		}
 		n := min(len(found), BatchRows)
 		batch := make([]*Vertex, 0, n)
+		r.table().expect(n)
 		for i := range found[:n] {
 			p := &found[i]
 			v := r.Vertex(p.ID)
-			if _, dup := seen[v]; dup {
-				continue
-			}
-			seen[v] = struct{}{}
 			if v.Props == nil || doc && !v.doc {
 				r.SetProps(v, p, doc)
 			}
@@ -342,15 +371,13 @@ func (r *Reader) scanned(found []graph.Vertex, doc bool, seen map[*Vertex]struct
 		}
 		found = found[n:]
 		r.cost.VerticesRead += int64(len(batch))
-		if err := r.Charge(int64(len(batch)) * seenBytes); err != nil {
+		if err := r.CheckMemory(); err != nil {
 			return err
-		}
-		if len(batch) == 0 {
-			continue
 		}
 		if err := yield(batch); err != nil {
 			return err
 		}
+		r.turnPage()
 	}
 	return nil
 }
@@ -421,7 +448,7 @@ func (r *Reader) expandPart(ctx context.Context, vs []*Vertex, spec graph.Expand
 		if err := r.Visited(len(lists[i].Edges)); err != nil {
 			return err
 		}
-		r.vertices.expect(len(lists[i].Edges))
+		r.table().expect(len(lists[i].Edges))
 		if len(spec.Named) > 0 {
 			r.noteTypes(lists[i].Edges)
 		}
@@ -455,6 +482,12 @@ func (r *Reader) noteTypes(edges []graph.HalfEdge) {
 			r.Note(plan.DoubtType, name)
 		}
 	}
+}
+
+// Spent counts what another node has read for the query.
+func (r *Reader) Spent(c Cost) error {
+	r.cost.VerticesRead += c.VerticesRead
+	return r.Visited(int(c.EdgesVisited))
 }
 
 // Visited counts edges against their bound.

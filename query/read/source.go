@@ -12,9 +12,9 @@ type Source interface {
 	// Lookup returns one vertex per id, in the order of ids. A vertex that is only pointed at is an
 	// ExternalSymbol or UnresolvedRef; one that is not there has no kind.
 	Lookup(ctx context.Context, ids []graph.VertexID, doc bool) ([]graph.Vertex, error)
-	// Scan passes the vertices that an index finds to yield, in an order that does not change
-	// between equal scans. Vertices that are only pointed at are in no index. The limit of spec
-	// holds per shard. Yield may keep what it is passed.
+	// Scan passes the vertices that an index finds to yield, each once, in an order that does not
+	// change between equal scans. Vertices that are only pointed at are in no index. The limit of
+	// spec holds per shard. Yield may keep what it is passed.
 	Scan(ctx context.Context, spec *graph.ScanSpec, yield func([]graph.Vertex) error) error
 	// Count returns how many vertices Scan would pass.
 	Count(ctx context.Context, spec *graph.ScanSpec) (int64, error)
@@ -38,6 +38,30 @@ type Walker interface {
 		err error)
 	// Path returns the edges of a shortest path between different vertices, nil if there is none.
 	Path(ctx context.Context, w *graph.Walk) (path []graph.Edge, ok bool, err error)
+}
+
+// Sharded is what a Source may be, too: it scans single shards, and has those that are on other
+// nodes run a fragment of the query.
+type Sharded interface {
+	// Shards lists them in the order of scans.
+	Shards() []Shard
+	// Send has a fragment run where a shard is. It does not wait.
+	Send(ctx context.Context, shard uint64, fragment []byte) Replies
+}
+
+// Shard is one shard of a source.
+type Shard struct {
+	ID     uint64
+	Remote bool // it is read on another node
+}
+
+// Replies are what a shard says to a fragment. They begin anew if another replica takes over.
+type Replies interface {
+	// Next returns io.EOF after the last one. After an error of kind unsupported the caller is to run
+	// the fragment itself.
+	Next() ([]byte, error)
+	// Close ends the fragment.
+	Close()
 }
 
 // ShardRead is what was asked of one shard.

@@ -15,6 +15,7 @@ type Vertex struct {
 	Props *graph.Vertex
 	doc   bool   // Props has the documentation
 	asked bool   // for, by the Fetch under way
+	paged bool   // it goes with its page
 	hash  uint32 // of its id
 	r     *Reader
 }

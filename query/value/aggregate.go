@@ -61,6 +61,19 @@ func (f *AggregateFunction) New(distinct bool) Aggregate {
 	return f.make()
 }
 
+// Split returns, for a function that does not keep its values, one for parts of the rows and one
+// that makes of their results what f gives for all.
+func (f *AggregateFunction) Split() (part, all *AggregateFunction) {
+	switch f.Name {
+	case "count":
+		return f, FindAggregate("sum")
+	case "avg":
+		return &AggregateFunction{Name: "sumAndCount", make: func() Aggregate { return &avgPart{} }},
+			&AggregateFunction{Name: "avg", make: func() Aggregate { return &avgOfParts{} }}
+	}
+	return f, f
+}
+
 // distinctValues passes on what it has not seen.
 type distinctValues struct {
 	inner    Aggregate
@@ -139,6 +152,23 @@ func (a *average) Result() (any, error) {
 		return nil, nil
 	}
 	return a.total / float64(a.n), nil
+}
+
+// avgPart gives the sum and the count of its values, which avgOfParts takes.
+type avgPart struct{ average }
+
+func (a *avgPart) Result() (any, error) { return []any{a.total, a.n}, nil }
+
+type avgOfParts struct{ average }
+
+func (a *avgOfParts) Add(args []any) error {
+	part, _ := args[0].([]any)
+	if len(part) != 2 || !isNumber(part[0]) || !isNumber(part[1]) {
+		return badArgument("avg", args[0], "a sum and a count from each shard")
+	}
+	a.total += ToFloat(part[0])
+	a.n += int64(ToFloat(part[1]))
+	return nil
 }
 
 // extreme is min or max, by the order of ORDER BY.

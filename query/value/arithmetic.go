@@ -32,6 +32,9 @@ func Add(a, b any) (any, error) {
 	s, sOK := toText(a)
 	t, tOK := toText(b)
 	if (xText || yText) && sOK && tOK {
+		if len(s)+len(t) > maxText {
+			return nil, tooLong("+")
+		}
 		return s + t, nil
 	}
 	return nil, badOperand("+", a, b)

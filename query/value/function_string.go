@@ -16,12 +16,10 @@ func stringFunctions() []Function {
 		one("trim", aString, func(s string) any { return strings.TrimSpace(s) }),
 		one("lTrim", aString, func(s string) any { return strings.TrimLeftFunc(s, unicode.IsSpace) }),
 		one("rTrim", aString, func(s string) any { return strings.TrimRightFunc(s, unicode.IsSpace) }),
-		{Name: "split", Min: 2, Max: 2, call: ofStrings("split", func(s []string) any {
-			return listOf(strings.Split(s[0], s[1]))
+		{Name: "split", Min: 2, Max: 2, call: ofStrings("split", func(s []string) (any, error) {
+			return listOf(strings.Split(s[0], s[1])), nil
 		})},
-		{Name: "replace", Min: 3, Max: 3, call: ofStrings("replace", func(s []string) any {
-			return strings.ReplaceAll(s[0], s[1], s[2])
-		})},
+		{Name: "replace", Min: 3, Max: 3, call: ofStrings("replace", replace)},
 		{Name: "left", Min: 2, Max: 2, call: cut("left", func(_, n int, _ []int) (int, int) {
 			return 0, n
 		})},
@@ -39,7 +37,7 @@ func stringFunctions() []Function {
 }
 
 // ofStrings makes a function whose arguments are all strings.
-func ofStrings(name string, f func([]string) any) func(*Env, []any) (any, error) {
+func ofStrings(name string, f func([]string) (any, error)) func(*Env, []any) (any, error) {
 	return func(_ *Env, args []any) (any, error) {
 		texts := make([]string, len(args))
 		for i, a := range args {
@@ -49,7 +47,7 @@ func ofStrings(name string, f func([]string) any) func(*Env, []any) (any, error)
 			}
 			texts[i] = s
 		}
-		return f(texts), nil
+		return f(texts)
 	}
 }
 
@@ -81,4 +79,11 @@ func cut(name string, where part) func(*Env, []any) (any, error) {
 		from = min(max(from, 0), len(runes))
 		return string(runes[from:min(to, len(runes))]), nil
 	}
+}
+
+func replace(s []string) (any, error) {
+	if len(s[0])+strings.Count(s[0], s[1])*(len(s[2])-len(s[1])) > maxText {
+		return nil, tooLong("replace")
+	}
+	return strings.ReplaceAll(s[0], s[1], s[2]), nil
 }

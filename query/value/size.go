@@ -1,6 +1,6 @@
 package value
 
-// Size is about how much memory a value takes beside the 16 bytes where it stands. Vertices are
+// Size is about how much memory a value takes beside the CellBytes where it stands. Vertices are
 // not counted: whoever makes them does that once.
 func Size(v any) int64 {
 	switch v := v.(type) {
@@ -11,7 +11,7 @@ func Size(v any) int64 {
 	case []any:
 		n := int64(24)
 		for _, e := range v {
-			n += 16 + Size(e)
+			n += CellBytes + Size(e)
 		}
 		return n
 	case map[string]any:
@@ -30,3 +30,14 @@ func Size(v any) int64 {
 
 // EdgeBytes is what an edge takes that a row holds.
 const EdgeBytes = 136
+
+// CellBytes is what a value takes of a list or a row.
+const CellBytes = 16
+
+// maxText bounds the strings that are computed, so that no single function makes much more of one
+// than a query may hold.
+const maxText = 8 << 20
+
+func tooLong(by string) error {
+	return Errorf(ArgumentError, NumberOutOfRange, "%s makes strings of at most %d bytes", by, maxText)
+}
