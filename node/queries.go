@@ -35,6 +35,7 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 		return nil, err
 	}
 	src := f.node.newSource(view, o.GetAllowPartial())
+	src.priority = o.GetPriority()
 	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable}
 	for _, r := range view.Revisions {
 		snap.Revisions = append(snap.Revisions, query.Revision{Repo: r.Repo, Name: r.Name,

@@ -267,6 +267,16 @@ func (s *stall) server(i host.Interceptors) host.Server {
 		grpc.StreamInterceptor(i.Stream))
 }
 
+// withoutReplicas starts one more node.
+func withoutReplicas(t *testing.T, nodes []*testNode) *testNode {
+	o := nodes[0].opts
+	o.Host = host.Host{}
+	o.DataDir, o.BootstrapExpect, o.Join = t.TempDir()+"/d", 0, gossipAddrs(nodes...)
+	gateway := launch(t, o)
+	ready(t, gateway)
+	return gateway
+}
+
 // TestStalledShards: a node without replicas reads all shards on others, which do not answer. That
 // ends with the query, wherever it is ended; and if only one is stuck, others take its place.
 func TestStalledShards(t *testing.T) {
@@ -279,11 +289,7 @@ func TestStalledShards(t *testing.T) {
 		next++
 	})
 	token := withFunctions(nodes[0])
-	o := nodes[0].opts
-	o.Host = host.Host{}
-	o.DataDir, o.BootstrapExpect, o.Join = t.TempDir()+"/d", 0, gossipAddrs(nodes...)
-	gateway := launch(t, o)
-	ready(t, gateway)
+	gateway := withoutReplicas(t, nodes)
 	wantCallersAt(gateway, "m0.F0x1", "m0.F0x0", token)
 
 	for _, s := range stalls {

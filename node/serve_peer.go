@@ -14,12 +14,6 @@ type peerServer struct {
 	node *Node
 }
 
-// Read implements PeerService.
-func (s *peerServer) Read(ctx context.Context, req *peerv1.ReadRequest) (
-	*peerv1.ReadResponse, error) {
-	return s.node.readShard(ctx, req)
-}
-
 // WriteShard implements PeerService.
 func (s *peerServer) WriteShard(ctx context.Context, req *peerv1.WriteShardRequest) (
 	*peerv1.WriteShardResponse, error) {

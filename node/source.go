@@ -8,14 +8,15 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/planted"
 	"github.com/codegraphdb/codegraph/node/reads"
+	"github.com/codegraphdb/codegraph/node/shape"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/query"
 	"github.com/codegraphdb/codegraph/shard"
@@ -24,33 +25,27 @@ import (
 // source answers a query from all shards at one view: from this node's replicas where they have
 // applied enough, else from another node's.
 type source struct {
-	node    *Node
-	view    *views.Read
-	shards  cluster.Map
-	partial bool // go on without a shard that cannot be read
+	node     *Node
+	view     *views.Read
+	shards   cluster.Map
+	partial  bool // go on without a shard that cannot be read
+	priority queryv1.Priority
 
 	mu      sync.Mutex
 	readers map[uint64]reads.Reader
 	missing map[uint64]error
-	remote  atomic.Int64 // readers that are on other nodes
+	remote  uint32 // readers that are on other nodes
 
 	told func(query.ShardRead) // nil if nobody asks what is read
 }
 
 var _ interface {
-	query.Source
 	query.Watched
+	shape.Rows
 } = (*source)(nil)
 
 // Watch implements query.Watched.
 func (s *source) Watch(tell func(query.ShardRead)) { s.told = tell }
-
-// tell says what one request to a shard has read.
-func (s *source) tell(shard uint64, rows, edges int) {
-	if s.told != nil {
-		s.told(query.ShardRead{Shard: shard, Requests: 1, Rows: int64(rows), Edges: int64(edges)})
-	}
-}
 
 func (n *Node) newSource(view *views.Read, partial bool) *source {
 	return &source{node: n, view: view, shards: n.meta.state.Snapshot().Map(), partial: partial,
@@ -73,7 +68,7 @@ func (s *source) close() {
 func (s *source) cost() (shards, remote uint32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return uint32(len(s.readers)), uint32(s.remote.Load())
+	return uint32(len(s.readers)), s.remote
 }
 
 // Unavailable names the shards that could not be read.
@@ -95,9 +90,8 @@ func (s *source) Lookup(ctx context.Context, ids []graph.VertexID, doc bool) (
 	for i, id := range ids {
 		out[i].ID = id
 	}
-	err := s.scatter(ctx, ids, func(ctx context.Context, r reads.Reader, part []int) error {
+	err := s.scatter(ctx, ids, func(ctx context.Context, r *reads.Source, part []int) error {
 		vs, err := r.Lookup(ctx, pick(ids, part), doc)
-		s.tell(s.shards.ShardOf(ids[part[0]].Slot()).ID, len(vs), 0)
 		for i, at := range part[:min(len(part), len(vs))] {
 			out[at] = vs[i]
 		}
@@ -113,13 +107,8 @@ func (s *source) Expand(ctx context.Context, ids []graph.VertexID, spec *graph.E
 	for i, id := range ids {
 		out[i].Vertex = id
 	}
-	err := s.scatter(ctx, ids, func(ctx context.Context, r reads.Reader, part []int) error {
-		adj, _, err := r.Expand(ctx, pick(ids, part), spec)
-		edges := 0
-		for i := range adj {
-			edges += len(adj[i].Edges)
-		}
-		s.tell(s.shards.ShardOf(ids[part[0]].Slot()).ID, 0, edges)
+	err := s.scatter(ctx, ids, func(ctx context.Context, r *reads.Source, part []int) error {
+		adj, err := r.Expand(ctx, pick(ids, part), spec)
 		for i, at := range part[:min(len(part), len(adj))] {
 			out[at] = adj[i]
 		}
@@ -128,54 +117,14 @@ func (s *source) Expand(ctx context.Context, ids []graph.VertexID, spec *graph.E
 	return out, err
 }
 
-// Scan implements query.Source: shard after shard, in the order of their slots.
-func (s *source) Scan(ctx context.Context, spec *graph.ScanSpec,
-	yield func([]graph.Vertex) error) error {
-	for _, d := range s.shards.Shards {
-		var stop error
-		page, left := *spec, spec.Limit // outside of the closure: a retry goes on where it was
-		err := s.on(ctx, &d, func(r reads.Reader) error {
-			for {
-				page.Limit = reads.ScanPage
-				if left > 0 {
-					page.Limit = min(left, reads.ScanPage)
-				}
-				vs, next, err := r.Scan(ctx, &page)
-				if err != nil {
-					return err
-				}
-				s.tell(d.ID, len(vs), 0)
-				if len(vs) > 0 {
-					if stop = yield(vs); stop != nil {
-						return nil
-					}
-				}
-				left -= len(vs)
-				if next == nil || spec.Limit > 0 && left <= 0 {
-					return nil
-				}
-				page.Cursor = next
-			}
-		})
-		if err != nil {
-			return err
-		}
-		if stop != nil {
-			return stop
-		}
-	}
-	return nil
-}
-
 // Count implements query.Source.
 func (s *source) Count(ctx context.Context, spec *graph.ScanSpec) (int64, error) {
 	var total atomic.Int64
 	g, ctx := errgroup.WithContext(ctx)
 	for _, d := range s.shards.Shards {
 		g.Go(func() error {
-			return s.on(ctx, &d, func(r reads.Reader) error {
+			return s.on(ctx, &d, func(r *reads.Source) error {
 				n, err := r.Count(ctx, spec)
-				s.tell(d.ID, 0, 0)
 				total.Add(n)
 				return err
 			})
@@ -193,9 +142,9 @@ func (s *source) Owners(ctx context.Context, repo graph.RepoID,
 	for i := range s.shards.Shards {
 		var cursor []byte
 		var stop error
-		err := s.on(ctx, &s.shards.Shards[i], func(r reads.Reader) error {
+		err := s.on(ctx, &s.shards.Shards[i], func(r *reads.Source) error {
 			for {
-				rows, next, err := r.Owners(ctx, repo, cursor, reads.OwnersPage)
+				rows, next, err := r.Reader.Owners(ctx, repo, cursor, reads.OwnersPage)
 				if err != nil {
 					return err
 				}
@@ -220,8 +169,8 @@ func (s *source) Owners(ctx context.Context, repo graph.RepoID,
 func (s *source) owner(ctx context.Context, repo graph.RepoID, ref graph.OwnerRef,
 	yield func([]graph.Row) error) error {
 	var rows []graph.Row
-	err := s.on(ctx, s.shards.ShardOf(ref.Home), func(r reads.Reader) (err error) {
-		rows, _, err = r.Owners(ctx, repo, graph.BeforeOwner(repo, ref), 1)
+	err := s.on(ctx, s.shards.ShardOf(ref.Home), func(r *reads.Source) (err error) {
+		rows, _, err = r.Reader.Owners(ctx, repo, graph.BeforeOwner(repo, ref), 1)
 		return err
 	})
 	prefix := graph.OwnerPrefix(ref.Home, ref.Owner)
@@ -241,7 +190,7 @@ func pick(ids []graph.VertexID, part []int) []graph.VertexID {
 
 // scatter groups ids by shard and calls fn once per shard, side by side.
 func (s *source) scatter(ctx context.Context, ids []graph.VertexID,
-	fn func(context.Context, reads.Reader, []int) error) error {
+	fn func(context.Context, *reads.Source, []int) error) error {
 	parts := map[uint64][]int{}
 	var descs []*cluster.Descriptor
 	for i, id := range ids {
@@ -252,13 +201,15 @@ func (s *source) scatter(ctx context.Context, ids []graph.VertexID,
 		parts[d.ID] = append(parts[d.ID], i)
 	}
 	if len(descs) == 1 {
-		return s.on(ctx, descs[0], func(r reads.Reader) error { return fn(ctx, r, parts[descs[0].ID]) })
+		return s.on(ctx, descs[0], func(r *reads.Source) error {
+			return fn(ctx, r, parts[descs[0].ID])
+		})
 	}
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(8)
+	g.SetLimit(sideBySide)
 	for _, d := range descs {
 		g.Go(func() error {
-			return s.on(ctx, d, func(r reads.Reader) error { return fn(ctx, r, parts[d.ID]) })
+			return s.on(ctx, d, func(r *reads.Source) error { return fn(ctx, r, parts[d.ID]) })
 		})
 	}
 	return g.Wait()
@@ -266,17 +217,17 @@ func (s *source) scatter(ctx context.Context, ids []graph.VertexID,
 
 // on calls fn with a reader of the shard. If the reader fails because its node is gone, the next
 // one is tried; fn must be safe to repeat from its beginning.
-func (s *source) on(ctx context.Context, d *cluster.Descriptor, fn func(reads.Reader) error) error {
+func (s *source) on(ctx context.Context, d *cluster.Descriptor,
+	fn func(*reads.Source) error) error {
 	const attempts = 4
 	var err error
-	for range attempts {
+	for attempt := range attempts {
 		var r reads.Reader
-		if r, err = s.reader(ctx, d); err != nil {
+		if r, err = s.reader(ctx, d, attempt == 0); err != nil {
 			break
 		}
-		err = fn(r)
-		gone := graph.IsKind(err, graph.KindUnavailable) || graph.IsKind(err, graph.KindNotLeader)
-		if !gone || ctx.Err() != nil {
+		if err = fn(&reads.Source{Reader: r, Shard: d.ID, Tell: s.told}); !gone(r, err) ||
+			ctx.Err() != nil {
 			return err
 		}
 		s.drop(d.ID, r)
@@ -288,6 +239,18 @@ func (s *source) on(ctx context.Context, d *cluster.Descriptor, fn func(reads.Re
 		return nil
 	}
 	return err
+}
+
+// gone tells whether another replica may do what a reader has failed at.
+func gone(r reads.Reader, err error) bool {
+	switch graph.KindOf(err) {
+	case graph.KindUnavailable, graph.KindNotLeader:
+		return true
+	case graph.KindLimit, graph.KindUnsupported:
+		return false
+	}
+	remote, ok := r.(*reads.Remote)
+	return err != nil && ok && !remote.Answered()
 }
 
 func (s *source) drop(id uint64, r reads.Reader) {
@@ -304,15 +267,17 @@ func (s *source) drop(id uint64, r reads.Reader) {
 	}
 }
 
-// reader returns the cached reader of a shard, or makes one.
-func (s *source) reader(ctx context.Context, d *cluster.Descriptor) (reads.Reader, error) {
+// reader returns the cached reader of a shard, or makes one. With trust, that may be of a node
+// which was not asked whether it answers.
+func (s *source) reader(ctx context.Context, d *cluster.Descriptor, trust bool) (
+	reads.Reader, error) {
 	s.mu.Lock()
 	r := s.readers[d.ID]
 	s.mu.Unlock()
 	if r != nil {
 		return r, nil
 	}
-	r, err := s.openReader(ctx, d)
+	r, err := s.openReader(ctx, d, trust)
 	if err != nil {
 		return nil, err
 	}
@@ -325,10 +290,14 @@ func (s *source) reader(ctx context.Context, d *cluster.Descriptor) (reads.Reade
 		return have, nil
 	}
 	s.readers[d.ID] = r
+	if _, ok := r.(*reads.Remote); ok {
+		s.remote++
+	}
 	return r, nil
 }
 
-func (s *source) openReader(ctx context.Context, d *cluster.Descriptor) (reads.Reader, error) {
+func (s *source) openReader(ctx context.Context, d *cluster.Descriptor, trust bool) (
+	reads.Reader, error) {
 	need := s.view.MinAppliedOf(d.ID)
 	if s.view.By != views.Any {
 		index, known := s.node.servers.views.Closed.Needs(d.ID, s.view.At)
@@ -337,6 +306,16 @@ func (s *source) openReader(ctx context.Context, d *cluster.Descriptor) (reads.R
 				func() (reads.Reader, error) { return s.strongReader(ctx, d) })
 		}
 		need = max(need, index)
+	}
+	if planted.On(planted.EarlyRevision) {
+		need = 0
+	}
+	if trust && s.elsewhere(d.ID) && !s.node.routes.troubles.Has(reads.Way{Shard: d.ID}) {
+		if order := s.node.readOrder(d); len(order) > 0 && !s.node.routes.troubles.Avoided(order[0]) {
+			if r, err := s.newRemote(order[0], d, need); err == nil {
+				return r, nil
+			}
+		}
 	}
 	return s.node.routes.troubles.Try(reads.Way{Shard: d.ID},
 		func() (reads.Reader, error) { return s.anyReader(ctx, d, need) })
@@ -348,9 +327,6 @@ func (s *source) anyReader(ctx context.Context, d *cluster.Descriptor, need uint
 	if now := s.node.meta.state.Snapshot().Map().Shard(d.ID); now != nil && now.Lo == d.Lo &&
 		now.Hi == d.Hi {
 		d = now // its replicas may be others than when the query began
-	}
-	if planted.On(planted.EarlyRevision) {
-		need = 0
 	}
 	local := s.node.ownReplica(d.ID)
 	if local != nil {
@@ -384,20 +360,20 @@ func (s *source) anyReader(ctx context.Context, d *cluster.Descriptor, need uint
 		WithRemedy("try again; `cgctl shard list` shows the replicas")
 }
 
-// remoteReader checks with an empty look-up that the node answers and has applied enough, or leads.
+// remoteReader returns a reader of a node that answers and has applied enough, or leads.
 func (s *source) remoteReader(ctx context.Context, target string, d *cluster.Descriptor,
 	need uint64, strong bool) (reads.Reader, error) {
-	client, err := s.node.peers.client(target)
+	r, err := s.newRemote(target, d, need)
 	if err != nil {
 		return nil, err
 	}
-	r := &reads.Remote{Client: client, Node: target, Shard: d.ID, Epoch: d.Epoch,
-		View: reads.ViewToPeer(s.view.View(), need), Wrap: fromPeer}
 	r.View.Strong = strong
-	probe, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	if _, _, err = r.Owners(probe, 0, nil, 1); err == nil {
-		s.remote.Add(1)
-	}
-	return r, err
+	return r, r.Probe(ctx)
+}
+
+func (s *source) newRemote(target string, d *cluster.Descriptor, need uint64) (*reads.Remote,
+	error) {
+	client, err := s.node.peers.client(target)
+	return &reads.Remote{Client: client, Node: target, Shard: d.ID, Epoch: d.Epoch,
+		View: reads.ViewToPeer(s.view.View(), need), Wrap: fromPeer}, err
 }

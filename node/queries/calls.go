@@ -37,7 +37,7 @@ func (s *Server) GetSymbol(ctx context.Context, req *queryv1.GetSymbolRequest) (
 	defer q.close()
 	sym, t, err := q.env.GetSymbol(ctx, refFromAPI(req.GetRef()))
 	if err != nil {
-		return nil, q.failed(ctx, err)
+		return nil, failed(ctx, err)
 	}
 	return &queryv1.GetSymbolResponse{Symbol: wire.Symbol(sym), Trailer: q.trailer(t)}, nil
 }
@@ -72,7 +72,7 @@ func (s *Server) SearchSymbols(ctx context.Context, req *queryv1.SearchSymbolsRe
 		Mode: query.SearchMode(req.GetMode()), Kinds: kinds, Repo: req.GetRepo(),
 		Limit: limit})
 	if err != nil {
-		return nil, q.failed(ctx, err)
+		return nil, failed(ctx, err)
 	}
 	resp := &queryv1.SearchSymbolsResponse{Trailer: q.trailer(t)}
 	resp.Symbols = wire.Symbols(cut(p, found, resp.Trailer))
@@ -103,7 +103,7 @@ func (s *Server) relations(ctx context.Context, req request,
 	defer q.close()
 	r, err := call(ctx, q.env)
 	if err != nil {
-		return related{}, q.failed(ctx, err)
+		return related{}, failed(ctx, err)
 	}
 	t := q.trailer(r.Trailer)
 	return related{wire.Symbol(r.Symbol), wire.Relations(cut(p, r.Relations, t)), t}, nil
@@ -185,7 +185,7 @@ func (s *Server) FindPath(ctx context.Context, req *queryv1.FindPathRequest) (
 	p, t, err := q.env.FindPath(ctx, query.PathRequest{From: refFromAPI(req.GetFrom()),
 		To: refFromAPI(req.GetTo()), Types: types, MaxDepth: int(req.GetMaxDepth())})
 	if err != nil {
-		return nil, q.failed(ctx, err)
+		return nil, failed(ctx, err)
 	}
 	resp := &queryv1.FindPathResponse{Found: p != nil, Trailer: q.trailer(t)}
 	if p != nil {

@@ -165,7 +165,7 @@ func (q *question) trailer(t *query.Trailer) *queryv1.Trailer {
 
 // failed returns the error of a question: why it was ended from outside, if it was, else what the
 // caller is told of err.
-func (q *question) failed(ctx context.Context, err error) error {
+func failed(ctx context.Context, err error) error {
 	var ended *graph.Error
 	if errors.As(context.Cause(ctx), &ended) {
 		return ended

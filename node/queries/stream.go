@@ -54,7 +54,7 @@ func (s *Server) Execute(req *queryv1.ExecuteRequest,
 		err = out.finish(q.trailer(t))
 	}
 	if err != nil {
-		return q.failed(ctx, err)
+		return failed(ctx, err)
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 	}
 	err := w.Execute(ctx, req, params, send)
 	if graph.IsKind(err, graph.KindCanceled) { // else it says what became of the changes
-		return q.failed(ctx, err)
+		return failed(ctx, err)
 	}
 	return err
 }
@@ -260,7 +260,7 @@ func (s *Server) Export(req *queryv1.ExportRequest,
 		},
 	})
 	if err != nil {
-		return q.failed(ctx, err)
+		return failed(ctx, err)
 	}
 	return stream.Send(&queryv1.ExportResponse{
 		Message: &queryv1.ExportResponse_Trailer{Trailer: q.trailer(t)}})

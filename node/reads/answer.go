@@ -5,6 +5,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query"
 )
 
 const (
@@ -13,21 +14,21 @@ const (
 	// OwnersPage is how many owners one page has at most.
 	OwnersPage = 256
 
-	readChunk = 512     // ids that one Lookup or Expand of a request answers at most
+	readChunk = 1024    // ids that one Lookup or Expand of a request answers at most
 	readBytes = 4 << 20 // size from which an answer is cut; the caller asks for the rest
 	op        = "node.Read"
 )
 
-// Answer answers one request.
-func Answer(ctx context.Context, r Reader, req *peerv1.ReadRequest) (
+// Answer answers one request. Fast shows what r does, from memory where it can, but has no pages.
+func Answer(ctx context.Context, r Reader, fast query.Source, req *peerv1.ReadRequest) (
 	*peerv1.ReadResponse, error) {
 	switch w := req.GetWhat().(type) {
 	case *peerv1.ReadRequest_Lookup:
-		return answerLookup(ctx, r, w.Lookup)
+		return answerLookup(ctx, fast, w.Lookup)
 	case *peerv1.ReadRequest_Expand:
-		return answerExpand(ctx, r, w.Expand)
+		return answerExpand(ctx, fast, w.Expand)
 	case *peerv1.ReadRequest_Scan:
-		return answerScan(ctx, r, w.Scan)
+		return answerScan(ctx, r, fast, w.Scan)
 	case *peerv1.ReadRequest_Count:
 		spec, err := graph.DecodeScanSpec(w.Count)
 		if err != nil {
@@ -50,7 +51,8 @@ func Answer(ctx context.Context, r Reader, req *peerv1.ReadRequest) (
 	return nil, graph.Errorf(op, graph.KindUnsupported, "unknown kind of read")
 }
 
-func answerLookup(ctx context.Context, r Reader, req *peerv1.Lookup) (*peerv1.ReadResponse, error) {
+func answerLookup(ctx context.Context, r query.Source, req *peerv1.Lookup) (
+	*peerv1.ReadResponse, error) {
 	ids, err := graph.DecodeIDs(req.GetIds())
 	if err != nil {
 		return nil, err
@@ -71,7 +73,8 @@ func answerLookup(ctx context.Context, r Reader, req *peerv1.Lookup) (*peerv1.Re
 	return resp, nil
 }
 
-func answerExpand(ctx context.Context, r Reader, req *peerv1.Expand) (*peerv1.ReadResponse, error) {
+func answerExpand(ctx context.Context, r query.Source, req *peerv1.Expand) (
+	*peerv1.ReadResponse, error) {
 	ids, err := graph.DecodeIDs(req.GetIds())
 	if err != nil {
 		return nil, err
@@ -84,13 +87,14 @@ func answerExpand(ctx context.Context, r Reader, req *peerv1.Expand) (*peerv1.Re
 	const step = 32
 	for len(ids) > 0 && resp.Count < readChunk && len(resp.Data) < readBytes {
 		n := min(len(ids), step)
-		adj, edges, err := r.Expand(ctx, ids[:n], spec)
+		adj, err := r.Expand(ctx, ids[:n], spec)
 		if err != nil {
 			return nil, err
 		}
 		for i := range adj {
 			resp.Data = graph.AppendAdjacency(resp.Data, &adj[i])
 		}
+		edges := edgesOf(adj)
 		resp.Count += uint64(n)
 		resp.EdgesVisited += uint64(edges)
 		if spec.MaxEdges > 0 { // the bound holds for the whole request
@@ -101,7 +105,8 @@ func answerExpand(ctx context.Context, r Reader, req *peerv1.Expand) (*peerv1.Re
 	return resp, nil
 }
 
-func answerScan(ctx context.Context, r Reader, data []byte) (*peerv1.ReadResponse, error) {
+func answerScan(ctx context.Context, r Reader, fast query.Source, data []byte) (
+	*peerv1.ReadResponse, error) {
 	spec, err := graph.DecodeScanSpec(data)
 	if err != nil {
 		return nil, err
@@ -109,7 +114,7 @@ func answerScan(ctx context.Context, r Reader, data []byte) (*peerv1.ReadRespons
 	if spec.Limit <= 0 || spec.Limit > ScanPage {
 		spec.Limit = ScanPage
 	}
-	vs, next, err := r.Scan(ctx, spec)
+	vs, next, err := scanPage(ctx, r, fast, spec)
 	if err != nil {
 		return nil, err
 	}
@@ -118,6 +123,22 @@ func answerScan(ctx context.Context, r Reader, data []byte) (*peerv1.ReadRespons
 		resp.Data = graph.AppendVertex(resp.Data, &vs[i])
 	}
 	return resp, nil
+}
+
+// scanPage asks fast for names, which mostly fit one page.
+func scanPage(ctx context.Context, r Reader, fast query.Source, spec *graph.ScanSpec) (
+	vs []graph.Vertex, next []byte, err error) {
+	if len(spec.Cursor) == 0 && spec.Index != graph.IndexKind {
+		spec.Cursor = nil
+		err = fast.Scan(ctx, spec, func(found []graph.Vertex) error {
+			vs = append(vs, found...)
+			return nil
+		})
+		if err != nil || len(vs) < spec.Limit {
+			return vs, nil, err
+		}
+	}
+	return r.Scan(ctx, spec)
 }
 
 // ViewFromPeer returns the view of a request.

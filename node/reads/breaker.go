@@ -64,6 +64,14 @@ func (t *Troubles) Try(w Way, open func() (Reader, error)) (Reader, error) {
 	return r, err
 }
 
+// Has tells whether a way failed when it was tried last.
+func (t *Troubles) Has(w Way) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	_, ok := t.shards[w]
+	return ok
+}
+
 // Avoid notes that a node did not answer in time.
 func (t *Troubles) Avoid(node string) {
 	t.mu.Lock()

@@ -8,5 +8,6 @@
 //	B2  All requests of a reader carry the same view, and after the first one the term in which a
 //	    leader was confirmed for it.
 //	B3  A node that does not answer costs a reader answerWithin, not its deadline; then another
-//	    replica is asked, and for a while others are asked first. Counting may take longer.
+//	    replica is asked, and for a while others are asked first. Counting may take longer, and a
+//	    fragment of a query as long as its node says that it is at work.
 package reads

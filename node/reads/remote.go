@@ -2,6 +2,7 @@ package reads
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
@@ -28,25 +29,56 @@ type Remote struct {
 	View   *peerv1.View
 	// Wrap turns the status of a call into an error.
 	Wrap func(error) error
+
+	answered atomic.Bool
 }
 
-// answerWithin bounds one request to another node.
-const answerWithin = 5 * time.Second
+const (
+	firstWithin  = 2 * time.Second // bounds the first request of a reader
+	answerWithin = 5 * time.Second // and the others
+)
+
+// Answered tells whether the node has answered a request of this reader.
+func (r *Remote) Answered() bool { return r.answered.Load() }
+
+func (r *Remote) patience() time.Duration {
+	if r.Answered() {
+		return answerWithin
+	}
+	return firstWithin
+}
+
+func (r *Remote) silent() error {
+	return graph.Errorf(op, graph.KindUnavailable, "shard %d: node %s does not answer within %s",
+		r.Shard, r.Node, r.patience()).WithReason(graph.ReasonShard)
+}
+
+// Probe checks with an empty request that the node answers and has applied enough, or leads. It
+// comes first where the view is strong (B2).
+func (r *Remote) Probe(ctx context.Context) error {
+	req := r.request()
+	req.What = &peerv1.ReadRequest_Owners{Owners: &peerv1.Owners{}}
+	resp, err := r.read(ctx, req)
+	if err == nil && r.View.GetStrong() {
+		r.View.Term = resp.GetTerm()
+	}
+	return err
+}
 
 // read makes a request. A node that does not answer in time is unavailable (B3).
 func (r *Remote) read(ctx context.Context, req *peerv1.ReadRequest) (*peerv1.ReadResponse, error) {
 	soon, cancel := ctx, context.CancelFunc(func() {})
-	if req.GetCount() == nil {
-		soon, cancel = context.WithTimeout(ctx, answerWithin)
+	if req.GetCount() == nil || !r.Answered() {
+		soon, cancel = context.WithTimeout(ctx, r.patience())
 	}
 	defer cancel()
 	resp, err := r.Client.Read(soon, req)
 	switch {
 	case err == nil:
+		r.answered.Store(true)
 		return resp, nil
 	case soon.Err() != nil && ctx.Err() == nil:
-		return nil, graph.Errorf(op, graph.KindUnavailable, "shard %d: node %s does not answer within %s",
-			r.Shard, r.Node, answerWithin).WithReason(graph.ReasonShard)
+		return nil, r.silent()
 	}
 	return nil, r.Wrap(err)
 }
@@ -150,9 +182,6 @@ func (r *Remote) Owners(ctx context.Context, repo graph.RepoID, cursor []byte, l
 	resp, err := r.read(ctx, req)
 	if err != nil {
 		return nil, nil, err
-	}
-	if r.View.GetTerm() == 0 { // the first call: the leader is confirmed once for a view
-		r.View.Term = resp.GetTerm()
 	}
 	rows, err := decodeRows(resp.GetData())
 	return rows, resp.GetCursor(), err

@@ -9,16 +9,15 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/query"
+	"github.com/codegraphdb/codegraph/shard"
 	"github.com/codegraphdb/codegraph/shard/sight"
 	"github.com/codegraphdb/codegraph/shard/topology"
 )
 
 // Source answers from the topology what that knows, and from the rows the rest.
 type Source struct {
-	query.Source // the rows
-	keeper       *Keeper
-	kept         *kept // what open has found
-	read         *views.Read
+	query.Source                       // the rows
+	all          Rows                  // the same; nil if they are those of one shard
 	open         func() *topology.View // nil where the topology does not cover the read
 	tell         func(query.ShardRead) // nil if nobody asks what is read
 }
@@ -28,40 +27,65 @@ var _ interface {
 	query.Sharer
 } = (*Source)(nil)
 
+// Rows read all shards from their rows.
+type Rows interface {
+	query.Source
+	query.Sharded
+	// ScanBeside is Scan, but for the shards of which instead says that it has passed them on.
+	ScanBeside(ctx context.Context, spec *graph.ScanSpec, instead func(shard uint64) (bool, error),
+		yield func([]graph.Vertex) error) error
+}
+
+// sharded is a Source of all shards.
+type sharded struct {
+	*Source
+	query.Sharded
+}
+
 // Over lays the topology over a source of rows that reads at a view.
-func (k *Keeper) Over(rows query.Source, read *views.Read) query.Source {
+func (k *Keeper) Over(rows Rows, read *views.Read) query.Source {
 	if read.By == views.Leaders {
 		return rows
 	}
-	s := &Source{Source: rows, keeper: k, read: read}
-	s.open = sync.OnceValue(s.view)
-	return s
+	return sharded{&Source{Source: rows, all: rows,
+		open: sync.OnceValue(func() *topology.View { return k.view(read, rows.Expand) })}, rows}
 }
 
-func (s *Source) view() *topology.View {
-	t := s.keeper.now.Load()
-	if t == nil || s.read.By == views.Leaders || !s.keeper.serves(t, s.read) {
+// OverShard lays it over the rows of one replica, which has applied what the view needs (P3).
+func (k *Keeper) OverShard(rows query.Source, id uint64, state *shard.Shard,
+	view graph.View) query.Source {
+	t := k.now.Load()
+	if t == nil || t.states[id] != state {
+		return rows
+	}
+	at := slices.IndexFunc(t.Parts(), func(p *topology.Part) bool { return p.Shard() == id })
+	return &Source{Source: rows, open: sync.OnceValue(func() *topology.View {
+		return t.Parts()[at].Open(view.At, t.sees(view))
+	})}
+}
+
+func (k *Keeper) view(read *views.Read, rows topology.ReadRows) *topology.View {
+	t := k.now.Load()
+	if t == nil || read.By == views.Leaders || !k.serves(t, read) {
 		return nil
 	}
-	s.kept = t
+	return t.Open(read.At, t.sees(read.View()), rows)
+}
+
+func (t *kept) sees(view graph.View) topology.Sees {
 	sights := map[uint64]*sight.Sight{}
-	return t.Open(s.read.At, func(shard uint64, version graph.Timestamp) bool {
+	return func(shard uint64, version graph.Timestamp) bool {
 		at := sights[shard]
 		if at == nil {
 			var err error
-			if at, err = t.states[shard].Sight(s.read.View()); err != nil {
+			if at, err = t.states[shard].Sight(view); err != nil {
 				return true // closed: the rows say so
 			}
 			sights[shard] = at
 		}
 		seen, _ := at.Sees(version)
 		return seen
-	}, s.expandRows)
-}
-
-func (s *Source) expandRows(ctx context.Context, ids []graph.VertexID, spec *graph.ExpandSpec) (
-	[]graph.Adjacency, error) {
-	return s.Source.Expand(ctx, ids, spec)
+	}
 }
 
 // Expand implements query.Source.
@@ -134,7 +158,7 @@ func (s *Source) Share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*
 // Remembered returns the vertices that are in memory for a read, with their documentation; nil in
 // the place of the others. It never waits.
 func (k *Keeper) Remembered(read *views.Read, ids []graph.VertexID) []*graph.Vertex {
-	if v := (&Source{keeper: k, read: read}).view(); v != nil {
+	if v := k.view(read, nil); v != nil {
 		out, _ := v.Lookup(ids, true)
 		return out
 	}
@@ -173,12 +197,17 @@ func (s *Source) Scan(ctx context.Context, spec *graph.ScanSpec,
 	if err := s.judge(ctx, &low, found, odd); err != nil {
 		return err
 	}
-	for _, list := range found {
-		if err := s.pass(ctx, spec, list, yield); err != nil {
-			return err
-		}
+	if s.all == nil {
+		return s.pass(ctx, spec, found[0], yield)
 	}
-	return nil
+	shards := v.Shards()
+	return s.all.ScanBeside(ctx, spec, func(id uint64) (bool, error) {
+		at := slices.IndexFunc(shards, func(r graph.ShardRange) bool { return r.ID == id })
+		if at < 0 {
+			return false, nil
+		}
+		return true, s.pass(ctx, spec, found[at], yield)
+	}, yield)
 }
 
 // judge adds those of odd that match to what was found in their shards.
@@ -191,7 +220,7 @@ func (s *Source) judge(ctx context.Context, spec *graph.ScanSpec, found [][]topo
 	if err != nil {
 		return err
 	}
-	parts := s.kept.shards
+	parts := s.open().Shards()
 	for i := range list {
 		x := &list[i]
 		low := strings.ToLower(x.Name)

@@ -38,7 +38,7 @@ func (s *Source) answered(ids []graph.VertexID, rest []int, count func(r *query.
 	if s.tell == nil {
 		return
 	}
-	shards, sums := s.kept.shards, tally{}
+	shards, sums := s.open().Shards(), tally{}
 	for i, id := range ids {
 		if len(rest) > 0 && rest[0] == i {
 			rest = rest[1:]
@@ -60,7 +60,7 @@ func (s *Source) walked(w *graph.Walk) (end func()) {
 	if s.tell == nil {
 		return func() {}
 	}
-	shards, sums := s.kept.shards, tally{}
+	shards, sums := s.open().Shards(), tally{}
 	w.Looked = func(at graph.VertexID, edges int64) {
 		r := sums.of(shards, at)
 		r.Rows, r.Edges = r.Rows+1, r.Edges+edges

@@ -33,7 +33,7 @@ func (r *remembered) bytes() int64 {
 // locked.
 func (v *View) recall(id graph.VertexID) *atomic.Pointer[remembered] {
 	number, _, known := v.t.find(id)
-	if _, touched := v.touched[number]; !known || touched {
+	if _, touched := v.touched[number]; !known || touched || !v.shows(id) {
 		return nil
 	}
 	n := number / blockSize

@@ -34,11 +34,11 @@ func SortNamed(list []Named) {
 }
 
 // Search finds the vertices that a scan of the index of names in lower case would, before it looks
-// at repositories: by shard, in the order of their slots. Of the vertices in odd only the rows can
+// at repositories: for each of Shards. Of the vertices in odd only the rows can
 // tell. False: the index is to be scanned.
 func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.VertexID, ok bool) {
 	text := spec.Value
-	if !v.t.whole || text == "" || len(text) > maxName || strings.IndexByte(text, 0) >= 0 {
+	if text == "" || len(text) > maxName || strings.IndexByte(text, 0) >= 0 {
 		return nil, nil, false
 	}
 	if spec.Match != graph.MatchSubstring {

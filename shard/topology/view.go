@@ -15,7 +15,8 @@ type View struct {
 	ids     []*idBlock
 	blocks  []*block
 	classes []class
-	own     [][]uint32          // blocks, by part
+	parts   []*Part             // that it shows
+	own     [][]uint32          // their blocks
 	touched map[uint32]struct{} // read from the rows
 	rows    ReadRows
 }
@@ -29,10 +30,19 @@ type Sees func(shard uint64, version graph.Timestamp) bool
 
 // Open returns the topology as a read at a timestamp sees it, nil if it cannot show that.
 func (t *Topology) Open(at graph.Timestamp, sees Sees, rows ReadRows) *View {
+	return t.open(t.parts, at, sees, rows)
+}
+
+// Open returns a view of this part alone, whatever the others can show. It is not for walks.
+func (p *Part) Open(at graph.Timestamp, sees Sees) *View {
+	return p.t.open([]*Part{p}, at, sees, nil)
+}
+
+func (t *Topology) open(parts []*Part, at graph.Timestamp, sees Sees, rows ReadRows) *View {
 	t.mu.RLock()
-	touched, ok := t.seen(at, sees)
+	touched, ok := seen(parts, at, sees)
 	if !ok || len(touched) == 0 {
-		v := t.view(rows)
+		v := t.view(parts, rows)
 		t.mu.RUnlock()
 		if !ok {
 			return nil
@@ -42,22 +52,22 @@ func (t *Topology) Open(at graph.Timestamp, sees Sees, rows ReadRows) *View {
 	t.mu.RUnlock()
 	t.mu.Lock() // to give them numbers
 	defer t.mu.Unlock()
-	if touched, ok = t.seen(at, sees); !ok {
+	if touched, ok = seen(parts, at, sees); !ok {
 		return nil
 	}
 	numbers := make(map[uint32]struct{}, len(touched))
 	for _, id := range touched {
 		numbers[t.numberOf(id)] = struct{}{}
 	}
-	v := t.view(rows)
+	v := t.view(parts, rows)
 	v.touched = numbers
 	return v
 }
 
-func (t *Topology) view(rows ReadRows) *View {
+func (t *Topology) view(parts []*Part, rows ReadRows) *View {
 	v := &View{t: t, ids: t.ids, blocks: t.blocks, classes: t.classes, rows: rows,
-		own: make([][]uint32, len(t.parts))}
-	for i, p := range t.parts {
+		parts: parts, own: make([][]uint32, len(parts))}
+	for i, p := range parts {
 		v.own[i] = p.own
 	}
 	return v
@@ -65,8 +75,8 @@ func (t *Topology) view(rows ReadRows) *View {
 
 // seen returns the vertices that versions touch which a read sees and the blocks do not have; false
 // if the blocks cannot serve it.
-func (t *Topology) seen(at graph.Timestamp, sees Sees) (touched []graph.VertexID, ok bool) {
-	for _, p := range t.parts {
+func seen(parts []*Part, at graph.Timestamp, sees Sees) (touched []graph.VertexID, ok bool) {
+	for _, p := range parts {
 		if !p.built || at < p.base {
 			return nil, false
 		}
@@ -83,7 +93,24 @@ func (t *Topology) seen(at graph.Timestamp, sees Sees) (touched []graph.VertexID
 }
 
 // Whole tells whether all shards of the graph are there, so that walks lead nowhere else.
-func (v *View) Whole() bool { return v.t.whole }
+func (v *View) Whole() bool { return v.t.whole && v.rows != nil }
+
+// shows tells whether a vertex belongs to one of the view's parts.
+func (v *View) shows(id graph.VertexID) bool {
+	if len(v.parts) == 1 {
+		return v.parts[0].shard.Slots.Has(id.Slot())
+	}
+	return v.t.whole || v.t.home(id.Slot()) != &v.t.rest
+}
+
+// Shards returns the shards that the view shows, by slots.
+func (v *View) Shards() []graph.ShardRange {
+	out := make([]graph.ShardRange, len(v.parts))
+	for i, p := range v.parts {
+		out[i] = p.shard
+	}
+	return out
+}
 
 // place returns the block of a vertex and its place there; false if the rows are to be read.
 func (v *View) place(number uint32) (b *block, place uint32, ok bool) {
@@ -109,7 +136,7 @@ func (v *View) places(ids []graph.VertexID) (at []located, rest []int) {
 	for i, id := range ids {
 		at[i].block = empty
 		number, _, known := v.t.find(id)
-		ok := v.t.whole || v.t.home(id.Slot()) != &v.t.rest
+		ok := v.shows(id)
 		if known && ok {
 			var b *block
 			var place uint32

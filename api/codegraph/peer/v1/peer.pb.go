@@ -631,6 +631,116 @@ func (x *ReadResponse) GetTerm() uint64 {
 	return 0
 }
 
+// RunFragmentRequest asks for the rows that one shard gives for some steps of a query.
+type RunFragmentRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Shard, epoch and view.
+	Read *ReadRequest `protobuf:"bytes,1,opt,name=read,proto3" json:"read,omitempty"`
+	// fragment.Request.
+	Fragment []byte `protobuf:"bytes,2,opt,name=fragment,proto3" json:"fragment,omitempty"`
+	// codegraph.query.v1.Priority of the query.
+	Priority      int32 `protobuf:"varint,3,opt,name=priority,proto3" json:"priority,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RunFragmentRequest) Reset() {
+	*x = RunFragmentRequest{}
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RunFragmentRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RunFragmentRequest) ProtoMessage() {}
+
+func (x *RunFragmentRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RunFragmentRequest.ProtoReflect.Descriptor instead.
+func (*RunFragmentRequest) Descriptor() ([]byte, []int) {
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *RunFragmentRequest) GetRead() *ReadRequest {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+func (x *RunFragmentRequest) GetFragment() []byte {
+	if x != nil {
+		return x.Fragment
+	}
+	return nil
+}
+
+func (x *RunFragmentRequest) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
+// RunFragmentResponse has some of the rows.
+type RunFragmentResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// fragment.Reply; empty: the node is still at work.
+	Reply         []byte `protobuf:"bytes,1,opt,name=reply,proto3" json:"reply,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RunFragmentResponse) Reset() {
+	*x = RunFragmentResponse{}
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RunFragmentResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RunFragmentResponse) ProtoMessage() {}
+
+func (x *RunFragmentResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RunFragmentResponse.ProtoReflect.Descriptor instead.
+func (*RunFragmentResponse) Descriptor() ([]byte, []int) {
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *RunFragmentResponse) GetReply() []byte {
+	if x != nil {
+		return x.Reply
+	}
+	return nil
+}
+
 // WriteShardRequest is a proposal to a shard.
 type WriteShardRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -644,7 +754,7 @@ type WriteShardRequest struct {
 
 func (x *WriteShardRequest) Reset() {
 	*x = WriteShardRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -656,7 +766,7 @@ func (x *WriteShardRequest) String() string {
 func (*WriteShardRequest) ProtoMessage() {}
 
 func (x *WriteShardRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -669,7 +779,7 @@ func (x *WriteShardRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteShardRequest.ProtoReflect.Descriptor instead.
 func (*WriteShardRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{6}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *WriteShardRequest) GetShardId() uint64 {
@@ -710,7 +820,7 @@ type WriteShardResponse struct {
 
 func (x *WriteShardResponse) Reset() {
 	*x = WriteShardResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -722,7 +832,7 @@ func (x *WriteShardResponse) String() string {
 func (*WriteShardResponse) ProtoMessage() {}
 
 func (x *WriteShardResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -735,7 +845,7 @@ func (x *WriteShardResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteShardResponse.ProtoReflect.Descriptor instead.
 func (*WriteShardResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{7}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *WriteShardResponse) GetLogIndex() uint64 {
@@ -755,7 +865,7 @@ type ProposeMetaRequest struct {
 
 func (x *ProposeMetaRequest) Reset() {
 	*x = ProposeMetaRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -767,7 +877,7 @@ func (x *ProposeMetaRequest) String() string {
 func (*ProposeMetaRequest) ProtoMessage() {}
 
 func (x *ProposeMetaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -780,7 +890,7 @@ func (x *ProposeMetaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeMetaRequest.ProtoReflect.Descriptor instead.
 func (*ProposeMetaRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{8}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ProposeMetaRequest) GetCommand() []byte {
@@ -801,7 +911,7 @@ type ProposeMetaResponse struct {
 
 func (x *ProposeMetaResponse) Reset() {
 	*x = ProposeMetaResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -813,7 +923,7 @@ func (x *ProposeMetaResponse) String() string {
 func (*ProposeMetaResponse) ProtoMessage() {}
 
 func (x *ProposeMetaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -826,7 +936,7 @@ func (x *ProposeMetaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeMetaResponse.ProtoReflect.Descriptor instead.
 func (*ProposeMetaResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{9}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ProposeMetaResponse) GetLogIndex() uint64 {
@@ -852,7 +962,7 @@ type ReadIndexRequest struct {
 
 func (x *ReadIndexRequest) Reset() {
 	*x = ReadIndexRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -864,7 +974,7 @@ func (x *ReadIndexRequest) String() string {
 func (*ReadIndexRequest) ProtoMessage() {}
 
 func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -877,7 +987,7 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{10}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{12}
 }
 
 // ReadIndexResponse is an index of the meta group's log.
@@ -892,7 +1002,7 @@ type ReadIndexResponse struct {
 
 func (x *ReadIndexResponse) Reset() {
 	*x = ReadIndexResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -904,7 +1014,7 @@ func (x *ReadIndexResponse) String() string {
 func (*ReadIndexResponse) ProtoMessage() {}
 
 func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -917,7 +1027,7 @@ func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
 func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{11}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReadIndexResponse) GetIndex() uint64 {
@@ -944,7 +1054,7 @@ type GrantRequest struct {
 
 func (x *GrantRequest) Reset() {
 	*x = GrantRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -956,7 +1066,7 @@ func (x *GrantRequest) String() string {
 func (*GrantRequest) ProtoMessage() {}
 
 func (x *GrantRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -969,7 +1079,7 @@ func (x *GrantRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GrantRequest.ProtoReflect.Descriptor instead.
 func (*GrantRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{12}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *GrantRequest) GetCount() uint32 {
@@ -992,7 +1102,7 @@ type GrantResponse struct {
 
 func (x *GrantResponse) Reset() {
 	*x = GrantResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1004,7 +1114,7 @@ func (x *GrantResponse) String() string {
 func (*GrantResponse) ProtoMessage() {}
 
 func (x *GrantResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1017,7 +1127,7 @@ func (x *GrantResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GrantResponse.ProtoReflect.Descriptor instead.
 func (*GrantResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{13}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GrantResponse) GetFirst() uint64 {
@@ -1054,7 +1164,7 @@ type ClosedTimestamp struct {
 
 func (x *ClosedTimestamp) Reset() {
 	*x = ClosedTimestamp{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1066,7 +1176,7 @@ func (x *ClosedTimestamp) String() string {
 func (*ClosedTimestamp) ProtoMessage() {}
 
 func (x *ClosedTimestamp) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1079,7 +1189,7 @@ func (x *ClosedTimestamp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClosedTimestamp.ProtoReflect.Descriptor instead.
 func (*ClosedTimestamp) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{14}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ClosedTimestamp) GetShardId() uint64 {
@@ -1126,7 +1236,7 @@ type PublishRequest struct {
 
 func (x *PublishRequest) Reset() {
 	*x = PublishRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1138,7 +1248,7 @@ func (x *PublishRequest) String() string {
 func (*PublishRequest) ProtoMessage() {}
 
 func (x *PublishRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1151,7 +1261,7 @@ func (x *PublishRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishRequest.ProtoReflect.Descriptor instead.
 func (*PublishRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{15}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PublishRequest) GetClosed() []*ClosedTimestamp {
@@ -1191,7 +1301,7 @@ type PublishResponse struct {
 
 func (x *PublishResponse) Reset() {
 	*x = PublishResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1313,7 @@ func (x *PublishResponse) String() string {
 func (*PublishResponse) ProtoMessage() {}
 
 func (x *PublishResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1326,7 @@ func (x *PublishResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishResponse.ProtoReflect.Descriptor instead.
 func (*PublishResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{16}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{18}
 }
 
 // AwaitClosedRequest names what is to be shown.
@@ -1229,7 +1339,7 @@ type AwaitClosedRequest struct {
 
 func (x *AwaitClosedRequest) Reset() {
 	*x = AwaitClosedRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1241,7 +1351,7 @@ func (x *AwaitClosedRequest) String() string {
 func (*AwaitClosedRequest) ProtoMessage() {}
 
 func (x *AwaitClosedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1254,7 +1364,7 @@ func (x *AwaitClosedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitClosedRequest.ProtoReflect.Descriptor instead.
 func (*AwaitClosedRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{17}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AwaitClosedRequest) GetToken() uint64 {
@@ -1273,7 +1383,7 @@ type AwaitClosedResponse struct {
 
 func (x *AwaitClosedResponse) Reset() {
 	*x = AwaitClosedResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1285,7 +1395,7 @@ func (x *AwaitClosedResponse) String() string {
 func (*AwaitClosedResponse) ProtoMessage() {}
 
 func (x *AwaitClosedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1298,7 +1408,7 @@ func (x *AwaitClosedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitClosedResponse.ProtoReflect.Descriptor instead.
 func (*AwaitClosedResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{18}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{20}
 }
 
 // TransactRequest is a step of a transaction in one shard.
@@ -1316,7 +1426,7 @@ type TransactRequest struct {
 
 func (x *TransactRequest) Reset() {
 	*x = TransactRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1438,7 @@ func (x *TransactRequest) String() string {
 func (*TransactRequest) ProtoMessage() {}
 
 func (x *TransactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1451,7 @@ func (x *TransactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactRequest.ProtoReflect.Descriptor instead.
 func (*TransactRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{19}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TransactRequest) GetShardId() uint64 {
@@ -1394,7 +1504,7 @@ type TransactResponse struct {
 
 func (x *TransactResponse) Reset() {
 	*x = TransactResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1406,7 +1516,7 @@ func (x *TransactResponse) String() string {
 func (*TransactResponse) ProtoMessage() {}
 
 func (x *TransactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1419,7 +1529,7 @@ func (x *TransactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactResponse.ProtoReflect.Descriptor instead.
 func (*TransactResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{20}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TransactResponse) GetRecord() []byte {
@@ -1456,7 +1566,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1468,7 +1578,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1481,7 +1591,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{21}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Refusal) GetKind() string {
@@ -1523,7 +1633,7 @@ type ReplicaStatusRequest struct {
 
 func (x *ReplicaStatusRequest) Reset() {
 	*x = ReplicaStatusRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1535,7 +1645,7 @@ func (x *ReplicaStatusRequest) String() string {
 func (*ReplicaStatusRequest) ProtoMessage() {}
 
 func (x *ReplicaStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1548,7 +1658,7 @@ func (x *ReplicaStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaStatusRequest.ProtoReflect.Descriptor instead.
 func (*ReplicaStatusRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{22}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ReplicaStatusRequest) GetDigests() bool {
@@ -1578,7 +1688,7 @@ type ReplicaState struct {
 
 func (x *ReplicaState) Reset() {
 	*x = ReplicaState{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1590,7 +1700,7 @@ func (x *ReplicaState) String() string {
 func (*ReplicaState) ProtoMessage() {}
 
 func (x *ReplicaState) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1603,7 +1713,7 @@ func (x *ReplicaState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaState.ProtoReflect.Descriptor instead.
 func (*ReplicaState) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReplicaState) GetShardId() uint64 {
@@ -1696,7 +1806,7 @@ type ReplicaStatusResponse struct {
 
 func (x *ReplicaStatusResponse) Reset() {
 	*x = ReplicaStatusResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1708,7 +1818,7 @@ func (x *ReplicaStatusResponse) String() string {
 func (*ReplicaStatusResponse) ProtoMessage() {}
 
 func (x *ReplicaStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1721,7 +1831,7 @@ func (x *ReplicaStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaStatusResponse.ProtoReflect.Descriptor instead.
 func (*ReplicaStatusResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{24}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ReplicaStatusResponse) GetReplicas() []*ReplicaState {
@@ -1764,7 +1874,7 @@ type PledgeRequest struct {
 
 func (x *PledgeRequest) Reset() {
 	*x = PledgeRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1776,7 +1886,7 @@ func (x *PledgeRequest) String() string {
 func (*PledgeRequest) ProtoMessage() {}
 
 func (x *PledgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1789,7 +1899,7 @@ func (x *PledgeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PledgeRequest.ProtoReflect.Descriptor instead.
 func (*PledgeRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{25}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PledgeRequest) GetClusterId() string {
@@ -1824,7 +1934,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +1946,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +1959,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{26}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Member) GetNodeId() string {
@@ -1875,7 +1985,7 @@ type PledgeResponse struct {
 
 func (x *PledgeResponse) Reset() {
 	*x = PledgeResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1887,7 +1997,7 @@ func (x *PledgeResponse) String() string {
 func (*PledgeResponse) ProtoMessage() {}
 
 func (x *PledgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1900,7 +2010,7 @@ func (x *PledgeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PledgeResponse.ProtoReflect.Descriptor instead.
 func (*PledgeResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{27}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{29}
 }
 
 // FoundRequest tells that all members have pledged.
@@ -1913,7 +2023,7 @@ type FoundRequest struct {
 
 func (x *FoundRequest) Reset() {
 	*x = FoundRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1925,7 +2035,7 @@ func (x *FoundRequest) String() string {
 func (*FoundRequest) ProtoMessage() {}
 
 func (x *FoundRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1938,7 +2048,7 @@ func (x *FoundRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundRequest.ProtoReflect.Descriptor instead.
 func (*FoundRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{28}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *FoundRequest) GetClusterId() string {
@@ -1957,7 +2067,7 @@ type FoundResponse struct {
 
 func (x *FoundResponse) Reset() {
 	*x = FoundResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1969,7 +2079,7 @@ func (x *FoundResponse) String() string {
 func (*FoundResponse) ProtoMessage() {}
 
 func (x *FoundResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1982,7 +2092,7 @@ func (x *FoundResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundResponse.ProtoReflect.Descriptor instead.
 func (*FoundResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{29}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{31}
 }
 
 // TransferLeaderRequest asks the leader of a group to hand over.
@@ -1998,7 +2108,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2010,7 +2120,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2023,7 +2133,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{30}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TransferLeaderRequest) GetGroupId() uint64 {
@@ -2050,7 +2160,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2062,7 +2172,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2075,7 +2185,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{31}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TransferLeaderResponse) GetNodeId() string {
@@ -2122,7 +2232,13 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x16\n" +
 	"\x06cursor\x18\x03 \x01(\fR\x06cursor\x12#\n" +
 	"\redges_visited\x18\x04 \x01(\x04R\fedgesVisited\x12\x12\n" +
-	"\x04term\x18\x05 \x01(\x04R\x04term\"\x93\x01\n" +
+	"\x04term\x18\x05 \x01(\x04R\x04term\"\x80\x01\n" +
+	"\x12RunFragmentRequest\x122\n" +
+	"\x04read\x18\x01 \x01(\v2\x1e.codegraph.peer.v1.ReadRequestR\x04read\x12\x1a\n" +
+	"\bfragment\x18\x02 \x01(\fR\bfragment\x12\x1a\n" +
+	"\bpriority\x18\x03 \x01(\x05R\bpriority\"+\n" +
+	"\x13RunFragmentResponse\x12\x14\n" +
+	"\x05reply\x18\x01 \x01(\fR\x05reply\"\x93\x01\n" +
 	"\x11WriteShardRequest\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x129\n" +
@@ -2225,9 +2341,10 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\x17TRANSACTION_STEP_DECIDE\x10\x03\x12\x1c\n" +
 	"\x18TRANSACTION_STEP_RESOLVE\x10\x04\x12\x1b\n" +
 	"\x17TRANSACTION_STEP_STATUS\x10\x05\x12\x1a\n" +
-	"\x16TRANSACTION_STEP_RENEW\x10\x062\x9e\b\n" +
+	"\x16TRANSACTION_STEP_RENEW\x10\x062\xfe\b\n" +
 	"\vPeerService\x12G\n" +
-	"\x04Read\x12\x1e.codegraph.peer.v1.ReadRequest\x1a\x1f.codegraph.peer.v1.ReadResponse\x12Y\n" +
+	"\x04Read\x12\x1e.codegraph.peer.v1.ReadRequest\x1a\x1f.codegraph.peer.v1.ReadResponse\x12^\n" +
+	"\vRunFragment\x12%.codegraph.peer.v1.RunFragmentRequest\x1a&.codegraph.peer.v1.RunFragmentResponse0\x01\x12Y\n" +
 	"\n" +
 	"WriteShard\x12$.codegraph.peer.v1.WriteShardRequest\x1a%.codegraph.peer.v1.WriteShardResponse\x12\\\n" +
 	"\vProposeMeta\x12%.codegraph.peer.v1.ProposeMetaRequest\x1a&.codegraph.peer.v1.ProposeMetaResponse\x12V\n" +
@@ -2254,7 +2371,7 @@ func file_codegraph_peer_v1_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_codegraph_peer_v1_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_codegraph_peer_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_codegraph_peer_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_codegraph_peer_v1_peer_proto_goTypes = []any{
 	(ShardCommand)(0),              // 0: codegraph.peer.v1.ShardCommand
 	(TransactionStep)(0),           // 1: codegraph.peer.v1.TransactionStep
@@ -2264,73 +2381,78 @@ var file_codegraph_peer_v1_peer_proto_goTypes = []any{
 	(*Expand)(nil),                 // 5: codegraph.peer.v1.Expand
 	(*Owners)(nil),                 // 6: codegraph.peer.v1.Owners
 	(*ReadResponse)(nil),           // 7: codegraph.peer.v1.ReadResponse
-	(*WriteShardRequest)(nil),      // 8: codegraph.peer.v1.WriteShardRequest
-	(*WriteShardResponse)(nil),     // 9: codegraph.peer.v1.WriteShardResponse
-	(*ProposeMetaRequest)(nil),     // 10: codegraph.peer.v1.ProposeMetaRequest
-	(*ProposeMetaResponse)(nil),    // 11: codegraph.peer.v1.ProposeMetaResponse
-	(*ReadIndexRequest)(nil),       // 12: codegraph.peer.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),      // 13: codegraph.peer.v1.ReadIndexResponse
-	(*GrantRequest)(nil),           // 14: codegraph.peer.v1.GrantRequest
-	(*GrantResponse)(nil),          // 15: codegraph.peer.v1.GrantResponse
-	(*ClosedTimestamp)(nil),        // 16: codegraph.peer.v1.ClosedTimestamp
-	(*PublishRequest)(nil),         // 17: codegraph.peer.v1.PublishRequest
-	(*PublishResponse)(nil),        // 18: codegraph.peer.v1.PublishResponse
-	(*AwaitClosedRequest)(nil),     // 19: codegraph.peer.v1.AwaitClosedRequest
-	(*AwaitClosedResponse)(nil),    // 20: codegraph.peer.v1.AwaitClosedResponse
-	(*TransactRequest)(nil),        // 21: codegraph.peer.v1.TransactRequest
-	(*TransactResponse)(nil),       // 22: codegraph.peer.v1.TransactResponse
-	(*Refusal)(nil),                // 23: codegraph.peer.v1.Refusal
-	(*ReplicaStatusRequest)(nil),   // 24: codegraph.peer.v1.ReplicaStatusRequest
-	(*ReplicaState)(nil),           // 25: codegraph.peer.v1.ReplicaState
-	(*ReplicaStatusResponse)(nil),  // 26: codegraph.peer.v1.ReplicaStatusResponse
-	(*PledgeRequest)(nil),          // 27: codegraph.peer.v1.PledgeRequest
-	(*Member)(nil),                 // 28: codegraph.peer.v1.Member
-	(*PledgeResponse)(nil),         // 29: codegraph.peer.v1.PledgeResponse
-	(*FoundRequest)(nil),           // 30: codegraph.peer.v1.FoundRequest
-	(*FoundResponse)(nil),          // 31: codegraph.peer.v1.FoundResponse
-	(*TransferLeaderRequest)(nil),  // 32: codegraph.peer.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil), // 33: codegraph.peer.v1.TransferLeaderResponse
+	(*RunFragmentRequest)(nil),     // 8: codegraph.peer.v1.RunFragmentRequest
+	(*RunFragmentResponse)(nil),    // 9: codegraph.peer.v1.RunFragmentResponse
+	(*WriteShardRequest)(nil),      // 10: codegraph.peer.v1.WriteShardRequest
+	(*WriteShardResponse)(nil),     // 11: codegraph.peer.v1.WriteShardResponse
+	(*ProposeMetaRequest)(nil),     // 12: codegraph.peer.v1.ProposeMetaRequest
+	(*ProposeMetaResponse)(nil),    // 13: codegraph.peer.v1.ProposeMetaResponse
+	(*ReadIndexRequest)(nil),       // 14: codegraph.peer.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),      // 15: codegraph.peer.v1.ReadIndexResponse
+	(*GrantRequest)(nil),           // 16: codegraph.peer.v1.GrantRequest
+	(*GrantResponse)(nil),          // 17: codegraph.peer.v1.GrantResponse
+	(*ClosedTimestamp)(nil),        // 18: codegraph.peer.v1.ClosedTimestamp
+	(*PublishRequest)(nil),         // 19: codegraph.peer.v1.PublishRequest
+	(*PublishResponse)(nil),        // 20: codegraph.peer.v1.PublishResponse
+	(*AwaitClosedRequest)(nil),     // 21: codegraph.peer.v1.AwaitClosedRequest
+	(*AwaitClosedResponse)(nil),    // 22: codegraph.peer.v1.AwaitClosedResponse
+	(*TransactRequest)(nil),        // 23: codegraph.peer.v1.TransactRequest
+	(*TransactResponse)(nil),       // 24: codegraph.peer.v1.TransactResponse
+	(*Refusal)(nil),                // 25: codegraph.peer.v1.Refusal
+	(*ReplicaStatusRequest)(nil),   // 26: codegraph.peer.v1.ReplicaStatusRequest
+	(*ReplicaState)(nil),           // 27: codegraph.peer.v1.ReplicaState
+	(*ReplicaStatusResponse)(nil),  // 28: codegraph.peer.v1.ReplicaStatusResponse
+	(*PledgeRequest)(nil),          // 29: codegraph.peer.v1.PledgeRequest
+	(*Member)(nil),                 // 30: codegraph.peer.v1.Member
+	(*PledgeResponse)(nil),         // 31: codegraph.peer.v1.PledgeResponse
+	(*FoundRequest)(nil),           // 32: codegraph.peer.v1.FoundRequest
+	(*FoundResponse)(nil),          // 33: codegraph.peer.v1.FoundResponse
+	(*TransferLeaderRequest)(nil),  // 34: codegraph.peer.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil), // 35: codegraph.peer.v1.TransferLeaderResponse
 }
 var file_codegraph_peer_v1_peer_proto_depIdxs = []int32{
 	2,  // 0: codegraph.peer.v1.ReadRequest.view:type_name -> codegraph.peer.v1.View
 	4,  // 1: codegraph.peer.v1.ReadRequest.lookup:type_name -> codegraph.peer.v1.Lookup
 	5,  // 2: codegraph.peer.v1.ReadRequest.expand:type_name -> codegraph.peer.v1.Expand
 	6,  // 3: codegraph.peer.v1.ReadRequest.owners:type_name -> codegraph.peer.v1.Owners
-	0,  // 4: codegraph.peer.v1.WriteShardRequest.command:type_name -> codegraph.peer.v1.ShardCommand
-	16, // 5: codegraph.peer.v1.PublishRequest.closed:type_name -> codegraph.peer.v1.ClosedTimestamp
-	1,  // 6: codegraph.peer.v1.TransactRequest.step:type_name -> codegraph.peer.v1.TransactionStep
-	23, // 7: codegraph.peer.v1.TransactResponse.refusal:type_name -> codegraph.peer.v1.Refusal
-	25, // 8: codegraph.peer.v1.ReplicaStatusResponse.replicas:type_name -> codegraph.peer.v1.ReplicaState
-	28, // 9: codegraph.peer.v1.PledgeRequest.members:type_name -> codegraph.peer.v1.Member
-	3,  // 10: codegraph.peer.v1.PeerService.Read:input_type -> codegraph.peer.v1.ReadRequest
-	8,  // 11: codegraph.peer.v1.PeerService.WriteShard:input_type -> codegraph.peer.v1.WriteShardRequest
-	10, // 12: codegraph.peer.v1.PeerService.ProposeMeta:input_type -> codegraph.peer.v1.ProposeMetaRequest
-	12, // 13: codegraph.peer.v1.PeerService.ReadIndex:input_type -> codegraph.peer.v1.ReadIndexRequest
-	14, // 14: codegraph.peer.v1.PeerService.Grant:input_type -> codegraph.peer.v1.GrantRequest
-	17, // 15: codegraph.peer.v1.PeerService.Publish:input_type -> codegraph.peer.v1.PublishRequest
-	19, // 16: codegraph.peer.v1.PeerService.AwaitClosed:input_type -> codegraph.peer.v1.AwaitClosedRequest
-	21, // 17: codegraph.peer.v1.PeerService.Transact:input_type -> codegraph.peer.v1.TransactRequest
-	32, // 18: codegraph.peer.v1.PeerService.TransferLeader:input_type -> codegraph.peer.v1.TransferLeaderRequest
-	24, // 19: codegraph.peer.v1.PeerService.ReplicaStatus:input_type -> codegraph.peer.v1.ReplicaStatusRequest
-	27, // 20: codegraph.peer.v1.PeerService.Pledge:input_type -> codegraph.peer.v1.PledgeRequest
-	30, // 21: codegraph.peer.v1.PeerService.Found:input_type -> codegraph.peer.v1.FoundRequest
-	7,  // 22: codegraph.peer.v1.PeerService.Read:output_type -> codegraph.peer.v1.ReadResponse
-	9,  // 23: codegraph.peer.v1.PeerService.WriteShard:output_type -> codegraph.peer.v1.WriteShardResponse
-	11, // 24: codegraph.peer.v1.PeerService.ProposeMeta:output_type -> codegraph.peer.v1.ProposeMetaResponse
-	13, // 25: codegraph.peer.v1.PeerService.ReadIndex:output_type -> codegraph.peer.v1.ReadIndexResponse
-	15, // 26: codegraph.peer.v1.PeerService.Grant:output_type -> codegraph.peer.v1.GrantResponse
-	18, // 27: codegraph.peer.v1.PeerService.Publish:output_type -> codegraph.peer.v1.PublishResponse
-	20, // 28: codegraph.peer.v1.PeerService.AwaitClosed:output_type -> codegraph.peer.v1.AwaitClosedResponse
-	22, // 29: codegraph.peer.v1.PeerService.Transact:output_type -> codegraph.peer.v1.TransactResponse
-	33, // 30: codegraph.peer.v1.PeerService.TransferLeader:output_type -> codegraph.peer.v1.TransferLeaderResponse
-	26, // 31: codegraph.peer.v1.PeerService.ReplicaStatus:output_type -> codegraph.peer.v1.ReplicaStatusResponse
-	29, // 32: codegraph.peer.v1.PeerService.Pledge:output_type -> codegraph.peer.v1.PledgeResponse
-	31, // 33: codegraph.peer.v1.PeerService.Found:output_type -> codegraph.peer.v1.FoundResponse
-	22, // [22:34] is the sub-list for method output_type
-	10, // [10:22] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	3,  // 4: codegraph.peer.v1.RunFragmentRequest.read:type_name -> codegraph.peer.v1.ReadRequest
+	0,  // 5: codegraph.peer.v1.WriteShardRequest.command:type_name -> codegraph.peer.v1.ShardCommand
+	18, // 6: codegraph.peer.v1.PublishRequest.closed:type_name -> codegraph.peer.v1.ClosedTimestamp
+	1,  // 7: codegraph.peer.v1.TransactRequest.step:type_name -> codegraph.peer.v1.TransactionStep
+	25, // 8: codegraph.peer.v1.TransactResponse.refusal:type_name -> codegraph.peer.v1.Refusal
+	27, // 9: codegraph.peer.v1.ReplicaStatusResponse.replicas:type_name -> codegraph.peer.v1.ReplicaState
+	30, // 10: codegraph.peer.v1.PledgeRequest.members:type_name -> codegraph.peer.v1.Member
+	3,  // 11: codegraph.peer.v1.PeerService.Read:input_type -> codegraph.peer.v1.ReadRequest
+	8,  // 12: codegraph.peer.v1.PeerService.RunFragment:input_type -> codegraph.peer.v1.RunFragmentRequest
+	10, // 13: codegraph.peer.v1.PeerService.WriteShard:input_type -> codegraph.peer.v1.WriteShardRequest
+	12, // 14: codegraph.peer.v1.PeerService.ProposeMeta:input_type -> codegraph.peer.v1.ProposeMetaRequest
+	14, // 15: codegraph.peer.v1.PeerService.ReadIndex:input_type -> codegraph.peer.v1.ReadIndexRequest
+	16, // 16: codegraph.peer.v1.PeerService.Grant:input_type -> codegraph.peer.v1.GrantRequest
+	19, // 17: codegraph.peer.v1.PeerService.Publish:input_type -> codegraph.peer.v1.PublishRequest
+	21, // 18: codegraph.peer.v1.PeerService.AwaitClosed:input_type -> codegraph.peer.v1.AwaitClosedRequest
+	23, // 19: codegraph.peer.v1.PeerService.Transact:input_type -> codegraph.peer.v1.TransactRequest
+	34, // 20: codegraph.peer.v1.PeerService.TransferLeader:input_type -> codegraph.peer.v1.TransferLeaderRequest
+	26, // 21: codegraph.peer.v1.PeerService.ReplicaStatus:input_type -> codegraph.peer.v1.ReplicaStatusRequest
+	29, // 22: codegraph.peer.v1.PeerService.Pledge:input_type -> codegraph.peer.v1.PledgeRequest
+	32, // 23: codegraph.peer.v1.PeerService.Found:input_type -> codegraph.peer.v1.FoundRequest
+	7,  // 24: codegraph.peer.v1.PeerService.Read:output_type -> codegraph.peer.v1.ReadResponse
+	9,  // 25: codegraph.peer.v1.PeerService.RunFragment:output_type -> codegraph.peer.v1.RunFragmentResponse
+	11, // 26: codegraph.peer.v1.PeerService.WriteShard:output_type -> codegraph.peer.v1.WriteShardResponse
+	13, // 27: codegraph.peer.v1.PeerService.ProposeMeta:output_type -> codegraph.peer.v1.ProposeMetaResponse
+	15, // 28: codegraph.peer.v1.PeerService.ReadIndex:output_type -> codegraph.peer.v1.ReadIndexResponse
+	17, // 29: codegraph.peer.v1.PeerService.Grant:output_type -> codegraph.peer.v1.GrantResponse
+	20, // 30: codegraph.peer.v1.PeerService.Publish:output_type -> codegraph.peer.v1.PublishResponse
+	22, // 31: codegraph.peer.v1.PeerService.AwaitClosed:output_type -> codegraph.peer.v1.AwaitClosedResponse
+	24, // 32: codegraph.peer.v1.PeerService.Transact:output_type -> codegraph.peer.v1.TransactResponse
+	35, // 33: codegraph.peer.v1.PeerService.TransferLeader:output_type -> codegraph.peer.v1.TransferLeaderResponse
+	28, // 34: codegraph.peer.v1.PeerService.ReplicaStatus:output_type -> codegraph.peer.v1.ReplicaStatusResponse
+	31, // 35: codegraph.peer.v1.PeerService.Pledge:output_type -> codegraph.peer.v1.PledgeResponse
+	33, // 36: codegraph.peer.v1.PeerService.Found:output_type -> codegraph.peer.v1.FoundResponse
+	24, // [24:37] is the sub-list for method output_type
+	11, // [11:24] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_peer_v1_peer_proto_init() }
@@ -2351,7 +2473,7 @@ func file_codegraph_peer_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_peer_v1_peer_proto_rawDesc), len(file_codegraph_peer_v1_peer_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   32,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -22,6 +22,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	PeerService_Read_FullMethodName           = "/codegraph.peer.v1.PeerService/Read"
+	PeerService_RunFragment_FullMethodName    = "/codegraph.peer.v1.PeerService/RunFragment"
 	PeerService_WriteShard_FullMethodName     = "/codegraph.peer.v1.PeerService/WriteShard"
 	PeerService_ProposeMeta_FullMethodName    = "/codegraph.peer.v1.PeerService/ProposeMeta"
 	PeerService_ReadIndex_FullMethodName      = "/codegraph.peer.v1.PeerService/ReadIndex"
@@ -43,6 +44,8 @@ const (
 type PeerServiceClient interface {
 	// Read reads from one replica of a shard at a view.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (*ReadResponse, error)
+	// RunFragment runs some steps of a query on one replica of a shard at a view.
+	RunFragment(ctx context.Context, in *RunFragmentRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RunFragmentResponse], error)
 	// WriteShard proposes a command to a shard's group; only its leader accepts.
 	WriteShard(ctx context.Context, in *WriteShardRequest, opts ...grpc.CallOption) (*WriteShardResponse, error)
 	// ProposeMeta proposes a command to the meta group; only its leader accepts.
@@ -84,6 +87,25 @@ func (c *peerServiceClient) Read(ctx context.Context, in *ReadRequest, opts ...g
 	}
 	return out, nil
 }
+
+func (c *peerServiceClient) RunFragment(ctx context.Context, in *RunFragmentRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RunFragmentResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &PeerService_ServiceDesc.Streams[0], PeerService_RunFragment_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[RunFragmentRequest, RunFragmentResponse]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type PeerService_RunFragmentClient = grpc.ServerStreamingClient[RunFragmentResponse]
 
 func (c *peerServiceClient) WriteShard(ctx context.Context, in *WriteShardRequest, opts ...grpc.CallOption) (*WriteShardResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -203,6 +225,8 @@ func (c *peerServiceClient) Found(ctx context.Context, in *FoundRequest, opts ..
 type PeerServiceServer interface {
 	// Read reads from one replica of a shard at a view.
 	Read(context.Context, *ReadRequest) (*ReadResponse, error)
+	// RunFragment runs some steps of a query on one replica of a shard at a view.
+	RunFragment(*RunFragmentRequest, grpc.ServerStreamingServer[RunFragmentResponse]) error
 	// WriteShard proposes a command to a shard's group; only its leader accepts.
 	WriteShard(context.Context, *WriteShardRequest) (*WriteShardResponse, error)
 	// ProposeMeta proposes a command to the meta group; only its leader accepts.
@@ -237,6 +261,9 @@ type UnimplementedPeerServiceServer struct{}
 
 func (UnimplementedPeerServiceServer) Read(context.Context, *ReadRequest) (*ReadResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Read not implemented")
+}
+func (UnimplementedPeerServiceServer) RunFragment(*RunFragmentRequest, grpc.ServerStreamingServer[RunFragmentResponse]) error {
+	return status.Error(codes.Unimplemented, "method RunFragment not implemented")
 }
 func (UnimplementedPeerServiceServer) WriteShard(context.Context, *WriteShardRequest) (*WriteShardResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method WriteShard not implemented")
@@ -309,6 +336,17 @@ func _PeerService_Read_Handler(srv interface{}, ctx context.Context, dec func(in
 	}
 	return interceptor(ctx, in, info, handler)
 }
+
+func _PeerService_RunFragment_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(RunFragmentRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(PeerServiceServer).RunFragment(m, &grpc.GenericServerStream[RunFragmentRequest, RunFragmentResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type PeerService_RunFragmentServer = grpc.ServerStreamingServer[RunFragmentResponse]
 
 func _PeerService_WriteShard_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(WriteShardRequest)
@@ -564,6 +602,12 @@ var PeerService_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _PeerService_Found_Handler,
 		},
 	},
-	Streams:  []grpc.StreamDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "RunFragment",
+			Handler:       _PeerService_RunFragment_Handler,
+			ServerStreams: true,
+		},
+	},
 	Metadata: "codegraph/peer/v1/peer.proto",
 }

@@ -1,0 +1,98 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/codegraphdb/codegraph/cluster"
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/reads"
+	"github.com/codegraphdb/codegraph/node/views"
+	"github.com/codegraphdb/codegraph/query"
+)
+
+// sideBySide is how many shards a query asks at a time.
+const sideBySide = 8
+
+// elsewhere tells whether a shard is going to be read on another node. It is a guess, on which only
+// speed depends.
+func (s *source) elsewhere(id uint64) bool {
+	if s.view.By == views.Leaders {
+		return s.node.leaderGuess(id) != s.node.id()
+	}
+	return s.node.ownReplica(id) == nil
+}
+
+// Shards implements query.Sharded.
+func (s *source) Shards() []query.Shard {
+	out := make([]query.Shard, len(s.shards.Shards))
+	for i := range out {
+		id := s.shards.Shards[i].ID
+		out[i] = query.Shard{ID: id, Remote: s.elsewhere(id)}
+	}
+	return out
+}
+
+// Send implements query.Sharded.
+func (s *source) Send(ctx context.Context, id uint64, fragment []byte) query.Replies {
+	return reads.Start(ctx, func(ctx context.Context, reply func([]byte) error) error {
+		return s.on(ctx, s.shards.Shard(id), func(r *reads.Source) error {
+			if remote, ok := r.Reader.(*reads.Remote); ok {
+				return remote.RunFragment(ctx, fragment, s.priority, reply)
+			}
+			// A reader of our own serves one goroutine: that of the query.
+			return graph.Errorf("node.read", graph.KindUnsupported, "shard %d is on this node", id)
+		})
+	})
+}
+
+// Scan implements query.Source.
+func (s *source) Scan(ctx context.Context, spec *graph.ScanSpec,
+	yield func([]graph.Vertex) error) error {
+	return s.ScanBeside(ctx, spec, nil, yield)
+}
+
+// ScanBeside implements shape.Rows: shard after shard, in the order of their slots.
+func (s *source) ScanBeside(ctx context.Context, spec *graph.ScanSpec,
+	instead func(shard uint64) (bool, error), yield func([]graph.Vertex) error) error {
+	shards := s.shards.Shards
+	if spec.Shard != 0 {
+		shards = []cluster.Descriptor{*s.shards.Shard(spec.Shard)}
+	}
+	for some := range slices.Chunk(shards, sideBySide) {
+		scans, errs := s.beginScans(ctx, some, spec)
+		for i := range some {
+			done, err := false, errs[i]
+			if err == nil && instead != nil {
+				done, err = instead(some[i].ID)
+			}
+			if err == nil && !done {
+				err = scans[i].All(func() error { return s.readPage(ctx, &some[i], &scans[i]) }, yield)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// beginScans reads the first pages of other nodes side by side, where that is probably all.
+func (s *source) beginScans(ctx context.Context, shards []cluster.Descriptor,
+	spec *graph.ScanSpec) ([]reads.Scan, []error) {
+	scans, errs := make([]reads.Scan, len(shards)), make([]error, len(shards))
+	var all sync.WaitGroup
+	for i := range shards {
+		if scans[i].Spec = *spec; spec.Index != graph.IndexKind && s.elsewhere(shards[i].ID) {
+			all.Go(func() { errs[i] = s.readPage(ctx, &shards[i], &scans[i]) })
+		}
+	}
+	all.Wait()
+	return scans, errs
+}
+
+func (s *source) readPage(ctx context.Context, d *cluster.Descriptor, scan *reads.Scan) error {
+	scan.End() // so it stays if the shard is left out of a partial answer
+	return s.on(ctx, d, func(r *reads.Source) error { return scan.Read(ctx, r) })
+}
