@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
+	"time"
 
 	codegraph "github.com/codegraphdb/codegraph"
 	"github.com/codegraphdb/codegraph/bench/drive"
@@ -47,6 +48,10 @@ type cell struct {
 	Clients  int    `json:"clients"`
 	System   string `json:"system"`
 	drive.Figures
+
+	of     *database
+	rounds []drive.Figures
+	took   time.Duration
 }
 
 // Run measures everything and returns how many bars were missed.
@@ -58,7 +63,8 @@ func (b *Bench) Run(ctx context.Context) (missed int, err error) {
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
-	if err := os.Chmod(dir, 0o755); err != nil { // PostgreSQL is another user
+	// PostgreSQL is another user.
+	if err := errors.Join(os.MkdirAll(dir, 0o755), os.Chmod(dir, 0o755)); err != nil {
 		return 0, err
 	}
 	g, err := b.exported(ctx, dir)
@@ -92,26 +98,56 @@ func (b *Bench) Run(ctx context.Context) (missed int, err error) {
 	return b.report(g, cells)
 }
 
-// measure tells each figure as it comes: a run on a large graph is long.
+// rounds is into how many parts a measurement is cut. All cells take turns, so that what else the
+// machine does meets them alike.
+const rounds = 7
+
+// measure gives each figure as the median of its rounds. A cell whose passes are long has fewer.
 func (b *Bench) measure(questions []string, all []*database) (cells []cell, err error) {
-	sizes := crowds
-	if b.large() { // with 64 clients the three databases need more than 24 GB together
-		sizes = crowds[:2]
-	}
 	for _, q := range questions {
-		for _, clients := range sizes {
+		for _, clients := range crowds {
 			for _, d := range with(q, all) {
-				f, err := d.do(drive.Task{Question: q, Clients: clients, Seconds: b.Seconds})
-				if err != nil {
-					return nil, err
+				// 64 searches of a peer that reach most of a large graph need more than 24 GB.
+				if !b.large() || clients < 64 || d.name == ours || q == drive.ByKey {
+					cells = append(cells, cell{Question: q, Clients: clients, System: d.name, of: d})
 				}
-				cells = append(cells, cell{q, clients, d.name, f})
-				fmt.Fprintf(b.Log, "bench: %s, %d clients, %s: p95 %.2f ms, %.0f/s\n", q, clients,
-					d.name, f.P95, f.Rate)
 			}
 		}
 	}
+	for round := range rounds {
+		for i := range cells {
+			c, began := &cells[i], time.Now()
+			if c.took.Seconds() > 1.5*b.Seconds {
+				continue
+			}
+			f, err := c.of.do(drive.Task{Question: c.Question, Clients: c.Clients,
+				Seconds: b.Seconds / rounds})
+			if err != nil {
+				return nil, err
+			}
+			c.rounds, c.took = append(c.rounds, f), c.took+time.Since(began)
+			c.Figures = median(c.rounds)
+			fmt.Fprintf(b.Log, "bench: round %d, %s, %d clients, %s: p95 %.2f ms, %.0f/s\n", round+1,
+				c.Question, c.Clients, c.System, f.P95, f.Rate)
+		}
+	}
 	return cells, nil
+}
+
+func median(all []drive.Figures) (out drive.Figures) {
+	var rate, p50, p95, p99, each []float64
+	for _, f := range all {
+		out.Ops += f.Ops
+		rate, each = append(rate, f.Rate), append(each, f.Each)
+		p50, p95, p99 = append(p50, f.P50), append(p95, f.P95), append(p99, f.P99)
+	}
+	middle := func(list []float64) float64 {
+		slices.Sort(list)
+		return (list[(len(list)-1)/2] + list[len(list)/2]) / 2
+	}
+	out.Rate, out.Each = middle(rate), middle(each)
+	out.P50, out.P95, out.P99 = middle(p50), middle(p95), middle(p99)
+	return out
 }
 
 // extent is how large an exported graph is.
