@@ -1,6 +1,9 @@
 package api
 
 import (
+	"slices"
+	"unicode/utf8"
+
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/encoding"
 	"google.golang.org/grpc/encoding/proto"
@@ -51,7 +54,7 @@ type codec struct {
 // Marshal implements encoding.CodecV2.
 func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	m := hot(v)
-	if r, ok := v.(*queryv1.ConverseRequest); ok { // read by reflection, which bounds its nesting
+	if r, ok := v.(*queryv1.ConverseRequest); ok { // not hot: see readShort
 		m = r
 	}
 	if m == nil {
@@ -70,7 +73,11 @@ const sharedAnswer = 64 << 10
 
 // Unmarshal implements encoding.CodecV2.
 func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
-	switch v.(type) {
+	switch v := v.(type) {
+	case *queryv1.ConverseRequest:
+		if readShort(data, v) {
+			return nil
+		}
 	case *writev1.MutateManyResponse: // who keeps a key would keep it all
 		return c.CodecV2.Unmarshal(data, v)
 	case *queryv1.ExecuteResponse, *queryv1.ConverseResponse, *queryv1.SearchSymbolsResponse:
@@ -82,6 +89,34 @@ func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
 		return m.UnmarshalVTUnsafe(data.Materialize())
 	}
 	return c.CodecV2.Unmarshal(data, v)
+}
+
+// readShort reads the usual query without reflection. False: only that can tell whether the request
+// is nested too deeply or has a text that is not UTF-8.
+func readShort(data mem.BufferSlice, r *queryv1.ConverseRequest) bool {
+	const short, executeTag = 2 << 10, 1<<3 | 2
+	if data.Len() == 0 || data.Len() > short {
+		return false
+	}
+	b := data.Materialize()
+	if b[0] != executeTag || r.UnmarshalVTUnsafe(b) != nil || r.GetExecute() == nil {
+		return false
+	}
+	e, o := r.GetExecute(), r.GetExecute().GetOptions()
+	for name, v := range e.GetParameters() {
+		switch v.GetKind().(type) {
+		case *queryv1.Value_StringValue, *queryv1.Value_IntValue:
+			if validTexts(name, v.GetStringValue()) {
+				continue
+			}
+		}
+		return false
+	}
+	return validTexts(e.GetQuery(), o.GetTag(), o.GetAsOfCommit(), o.GetAsOfRepo(), o.GetPageToken())
+}
+
+func validTexts(list ...string) bool {
+	return !slices.ContainsFunc(list, func(s string) bool { return !utf8.ValidString(s) })
 }
 
 func newCodec() encoding.CodecV2 { return codec{encoding.GetCodecV2(proto.Name), &buffers{}} }

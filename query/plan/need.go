@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"maps"
 	"slices"
 )
 
@@ -14,45 +13,33 @@ type Need struct {
 
 // NeedOf returns what expressions need.
 func NeedOf(exprs ...Expr) *Need {
-	n := newNeeds()
+	n := &Need{}
 	for _, e := range exprs {
 		n.expr(e)
 	}
-	return n.need()
+	return n
 }
 
 // NeedWhole returns what expressions need whose vertices and edges are given away whole.
 func NeedWhole(exprs ...Expr) *Need {
-	n := newNeeds()
-	n.doc = true
+	n := &Need{}
+	n.Doc = true
 	for _, e := range exprs {
 		n.expr(e)
 		n.all(e)
 	}
-	return n.need()
+	return n
 }
 
 // NeedRows is for rows that are returned whole.
 func NeedRows(slots []int) *Need {
-	slots = slices.Sorted(slices.Values(slots))
+	slots = slices.Clone(slots)
+	slices.Sort(slots)
 	slots = slices.Compact(slots)
 	return &Need{Vertices: slots, Edges: slots, Doc: true}
 }
 
-// needs collects a Need.
-type needs struct {
-	vertices, edges map[int]bool
-	doc             bool
-}
-
-func newNeeds() *needs { return &needs{vertices: map[int]bool{}, edges: map[int]bool{}} }
-
-func (n *needs) need() *Need {
-	return &Need{Vertices: slices.Sorted(maps.Keys(n.vertices)),
-		Edges: slices.Sorted(maps.Keys(n.edges)), Doc: n.doc}
-}
-
-func (n *needs) expr(e Expr) {
+func (n *Need) expr(e Expr) {
 	switch e := e.(type) {
 	case nil, *Const, *Param, *Slot:
 		return
@@ -63,12 +50,12 @@ func (n *needs) expr(e Expr) {
 	case *Index:
 		if c, ok := e.Key.(*Const); !ok || isText(c.Value) {
 			n.all(e.Of)
-			n.doc = true
+			n.Doc = true
 		}
 	case *Call:
 		switch e.Fn.Name {
 		case "properties", "keys":
-			n.doc = true
+			n.Doc = true
 			n.all(e.Args[0])
 			n.places(e.Args[0])
 		case "labels":
@@ -83,8 +70,8 @@ func isText(v any) bool {
 	return ok
 }
 
-func (n *needs) property(e *Prop) {
-	n.doc = n.doc || e.Key == "doc"
+func (n *Need) property(e *Prop) {
+	n.Doc = n.Doc || e.Key == "doc"
 	if e.Key == "line" {
 		n.places(e.Of)
 	}
@@ -95,7 +82,7 @@ func (n *needs) property(e *Prop) {
 }
 
 // comprehension takes what the body needs of an element as needed of the whole list.
-func (n *needs) comprehension(e Expr) {
+func (n *Need) comprehension(e Expr) {
 	for _, c := range Children(e) {
 		n.expr(c)
 	}
@@ -110,27 +97,35 @@ func (n *needs) comprehension(e Expr) {
 	}
 }
 
-func (n *needs) element(slot *Slot, list Expr) {
-	if n.vertices[slot.N] {
-		delete(n.vertices, slot.N)
+func (n *Need) element(slot *Slot, list Expr) {
+	if unmark(&n.Vertices, slot) {
 		n.all(list)
 	}
-	if n.edges[slot.N] {
-		delete(n.edges, slot.N)
+	if unmark(&n.Edges, slot) {
 		n.places(list)
 	}
 }
 
 // all marks every slot that e reads.
-func (n *needs) all(e Expr) { mark(n.vertices, e) }
+func (n *Need) all(e Expr) { mark(&n.Vertices, e) }
 
-func (n *needs) places(e Expr) { mark(n.edges, e) }
+func (n *Need) places(e Expr) { mark(&n.Edges, e) }
 
-func mark(set map[int]bool, e Expr) {
+func mark(set *[]int, e Expr) {
 	if s, ok := e.(*Slot); ok {
-		set[s.N] = true
+		if at, has := slices.BinarySearch(*set, s.N); !has {
+			*set = slices.Insert(*set, at, s.N)
+		}
 	}
 	for _, c := range Children(e) {
 		mark(set, c)
 	}
+}
+
+func unmark(set *[]int, s *Slot) (had bool) {
+	at, had := slices.BinarySearch(*set, s.N)
+	if had {
+		*set = slices.Delete(*set, at, at+1)
+	}
+	return had
 }

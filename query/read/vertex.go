@@ -93,7 +93,7 @@ func vertexProperty(v *graph.Vertex, name string, snap *Snapshot) any {
 			return x
 		}
 	}
-	if v.Kind == graph.KindNone || graph.IsMade(v.Key) {
+	if v.Kind == graph.KindNone || v.Repo == 0 && graph.IsMade(v.Key) { // the key is a cache miss
 		return nil
 	}
 	switch name {

@@ -31,8 +31,7 @@ func (r *remembered) bytes() int64 {
 
 // recall returns where a vertex would be remembered, nil if that is nowhere. The topology is
 // locked.
-func (v *View) recall(id graph.VertexID) *atomic.Pointer[remembered] {
-	number, _, known := v.t.find(id)
+func (v *View) recall(id graph.VertexID, number uint32, known bool) *atomic.Pointer[remembered] {
 	if _, touched := v.touched[number]; !known || touched || !v.shows(id) {
 		return nil
 	}
@@ -49,11 +48,13 @@ func (v *View) Lookup(ids []graph.VertexID, doc bool) (out []*graph.Vertex, rest
 	out = make([]*graph.Vertex, len(ids))
 	v.t.mu.RLock()
 	defer v.t.mu.RUnlock()
-	for i, id := range ids {
-		var known *remembered
-		if at := v.recall(id); at != nil {
-			known = at.Load()
+	all := make([]*remembered, len(ids))
+	for i, have := range v.t.findAll(ids) {
+		if at := v.recall(ids[i], have-1, have > 0); at != nil {
+			all[i] = at.Load()
 		}
+	}
+	for i, known := range all {
 		switch {
 		case known == nil || doc && !known.hasDoc:
 			rest = append(rest, i)
@@ -74,7 +75,8 @@ func (v *View) Remember(list []graph.Vertex, doc bool) {
 	defer v.t.mu.RUnlock()
 	size := int64(0)
 	for i := range list {
-		at := v.recall(list[i].ID)
+		number, _, known := v.t.find(list[i].ID)
+		at := v.recall(list[i].ID, number, known)
 		if at == nil || list[i].Kind == graph.KindNone { // perhaps its shard could not be read
 			continue
 		}

@@ -39,6 +39,28 @@ func (n *numbers) find(id graph.VertexID) (number uint32, at int, ok bool) {
 	}
 }
 
+// findAll returns number+1 of each vertex, zero if it has none. Each is two misses of the cache,
+// which short loops wait for side by side.
+func (n *numbers) findAll(ids []graph.VertexID) []uint32 {
+	out := make([]uint32, len(ids))
+	if len(n.table) == 0 {
+		return out
+	}
+	for i, id := range ids {
+		out[i] = n.table[int(hash(id))&(len(n.table)-1)]
+	}
+	for i, have := range out {
+		if have == 0 || n.id(have-1) == ids[i] {
+			continue
+		}
+		out[i] = 0
+		if number, _, ok := n.find(ids[i]); ok {
+			out[i] = number + 1
+		}
+	}
+	return out
+}
+
 func (n *numbers) id(number uint32) graph.VertexID {
 	return n.ids[number/blockSize][number%blockSize]
 }
