@@ -25,7 +25,7 @@ type Rows struct {
 	columns []string
 	answer  answer[queryv1.ExecuteResponse]
 	closed  atomic.Bool // the answer
-	batch   [][]*queryv1.Value
+	batch   *queryv1.Rows
 	trailer *queryv1.Trailer
 }
 
@@ -33,10 +33,13 @@ type Rows struct {
 // the answer goes on through another one, behind the last rows and in the same snapshot (C3). What
 // a query changes is changed once all the same.
 func (c *Client) Query(ctx context.Context, req *queryv1.ExecuteRequest) (*Rows, error) {
-	req = c.execution(proto.CloneOf(req)) // it is sent again after Query has returned
+	req = c.execution(req)
 	r := &Rows{client: c, ctx: ctx, request: req}
 	if err := r.open(req); err != nil {
 		return nil, err
+	}
+	if r.trailer == nil { // it may be sent again after Query has returned
+		r.request = proto.CloneOf(req)
 	}
 	return r, nil
 }
@@ -95,10 +98,7 @@ func (r *Rows) begin(ctx context.Context, conn grpc.ClientConnInterface,
 	a, m, err := q.ask(ctx, &r.client.gateway(conn).talks)
 	r.answer, r.columns = a, nil
 	r.closed.Store(err != nil)
-	if err == nil {
-		err = r.take(m)
-	}
-	for err == nil && r.batch == nil && r.trailer == nil {
+	for r.take(m); err == nil && r.batch == nil && r.trailer == nil; {
 		err = r.receive()
 	}
 	if err != nil {
@@ -117,27 +117,23 @@ func cutOff() error {
 func (r *Rows) receive() error {
 	m, err := r.answer.receive()
 	if err == nil {
-		err = r.take(m)
+		r.take(m)
 	}
 	return err
 }
 
 // take takes in a message of the answer.
-func (r *Rows) take(m *queryv1.ExecuteResponse) (err error) {
+func (r *Rows) take(m *queryv1.ExecuteResponse) {
 	if h := m.GetHeader(); h != nil {
 		r.columns, r.id = h.GetColumns(), h.GetQueryId()
 	}
-	if r.batch, err = api.Rows(m.GetRows()); err != nil {
-		return err
-	}
-	if r.request != nil && len(r.batch) > 0 {
+	if r.batch = m.GetRows(); r.request != nil && r.batch != nil {
 		r.token = m.GetRows().GetResumeToken()
 	}
 	if r.trailer = m.GetTrailer(); r.trailer != nil {
 		r.client.observe(r.trailer.GetToken())
 		r.close(true)
 	}
-	return nil
 }
 
 // Columns names the columns.
@@ -161,12 +157,32 @@ func (r *Rows) close(whole bool) {
 // All yields each row with nil, or one error as the last pair.
 func (r *Rows) All() iter.Seq2[[]*queryv1.Value, error] {
 	return func(yield func([]*queryv1.Value, error) bool) {
-		defer r.Close()
-		for {
-			for _, row := range r.batch {
+		for batch, err := range r.Batches() {
+			var rows [][]*queryv1.Value
+			if err == nil {
+				rows, err = api.Rows(batch)
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for _, row := range rows {
 				if !yield(row, nil) {
 					return
 				}
+			}
+		}
+	}
+}
+
+// Batches is All for who wants columns, as they arrive: strings and integers are plain lists there,
+// so that nothing is made for each row.
+func (r *Rows) Batches() iter.Seq2[*queryv1.Rows, error] {
+	return func(yield func(*queryv1.Rows, error) bool) {
+		defer r.Close()
+		for {
+			if r.batch != nil && !yield(r.batch, nil) {
+				return
 			}
 			r.batch = nil
 			if r.trailer != nil {
@@ -203,7 +219,6 @@ func (c *Client) QueryAll(ctx context.Context, req *queryv1.ExecuteRequest) (*Re
 				return err
 			}
 			out = &Result{Columns: r.columns}
-			out.Rows, r.batch = r.batch, nil
 			for row, err := range r.All() {
 				if err != nil {
 					return err

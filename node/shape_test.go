@@ -111,6 +111,9 @@ func compareShape(t *testing.T, n *testNode) {
 	without := &query.Env{Source: rows, Snapshot: snap}
 	for _, text := range []string{
 		"MATCH (:Function {name: 'F1'})<-[:CALLS]-(m) RETURN m.name",
+		"MATCH (s:Function {name: 'F0'})<--(m) RETURN s.name = 'F0', m.line",
+		"MATCH (s:Function {name: 'F0'})<--(m) WITH s, m.name AS n, m.line AS l RETURN s.name, n, l",
+		"MATCH (:Function {name: 'F0'})<--(m) RETURN m.name ORDER BY -m.line",
 		"MATCH (:Function {name: 'F1'})<-[r]-(m) RETURN type(r), m.name",
 		"MATCH (s:Function {name: 'F0'})<-[:CALLS*1..3]-(m) RETURN DISTINCT m.name",
 		"MATCH (s:Function {name: 'F0'})<-[:CALLS*]-(m) RETURN count(DISTINCT m)",

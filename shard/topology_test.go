@@ -120,10 +120,16 @@ func (x *shape) compare(at graph.Timestamp, ids []graph.VertexID) error {
 		}
 		return out, nil
 	}
-	v := x.t.Open(at, func(shard uint64, version graph.Timestamp) bool {
+	sees := func(shard uint64, version graph.Timestamp) bool {
 		seen, _ := views[shard].Sees(version)
 		return seen
-	}, rows)
+	}
+	if alone := x.t.Parts()[x.served%len(x.shards)].Open(at, sees); alone != nil {
+		if err := x.looked(alone, ids, home); err != nil {
+			return fmt.Errorf("one part at %s: %w", at, err)
+		}
+	}
+	v := x.t.Open(at, sees, rows)
 	if v == nil {
 		return nil
 	}
@@ -167,6 +173,29 @@ func (x *shape) looked(v *topology.View, ids []graph.VertexID,
 		}
 		if x.r.IntN(2) == 0 {
 			v.Remember(want, doc)
+		}
+		if err := ends(v, id, home); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ends compares the vertices whose edges lead to one.
+func ends(v *topology.View, id graph.VertexID, home func(graph.VertexID) *View) error {
+	ctx, spec := context.Background(), &graph.ExpandSpec{In: true, MaxEdges: 1000}
+	got, ok := v.Ends(id, spec)
+	if !ok {
+		return nil
+	}
+	lists, _, err := home(id).Expand(ctx, []graph.VertexID{id}, spec)
+	if err != nil || len(lists[0].Edges) != len(got) {
+		return fmt.Errorf("%d ends of %+v, %v", len(got), lists, err)
+	}
+	for i, h := range lists[0].Edges {
+		want, err := home(h.Other).Lookup(ctx, []graph.VertexID{h.Other}, false)
+		if err != nil || !reflect.DeepEqual(*got[i], want[0]) {
+			return fmt.Errorf("end: topology %+v, rows %+v, %v", got[i], want, err)
 		}
 	}
 	return nil

@@ -99,22 +99,30 @@ func (a *asker) request(question string, i int) *queryv1.ExecuteRequest {
 }
 
 func (a *asker) cypher(ctx context.Context, question string, i int) (drive.Answer, error) {
-	res, err := a.client.QueryAll(ctx, a.request(question, i))
-	switch {
-	case err != nil:
+	rows, err := a.client.Query(ctx, a.request(question, i))
+	if err != nil {
 		return drive.Answer{}, err
-	case question == drive.Callers:
-		names := make([]string, len(res.Rows))
-		for n, row := range res.Rows {
-			names[n] = row[0].GetStringValue()
-		}
-		return drive.Answer{Names: names}, nil
-	case question == drive.Path && len(res.Rows) == 0:
-		return drive.Answer{Count: -1}, nil
-	case len(res.Rows) != 1:
-		return drive.Answer{}, fmt.Errorf("%d rows instead of one", len(res.Rows))
 	}
-	return drive.Answer{Count: res.Rows[0][0].GetIntValue()}, nil
+	names, numbers := []string{}, []int64(nil)
+	for batch, err := range rows.Batches() {
+		if err != nil {
+			return drive.Answer{}, err
+		}
+		c := batch.GetColumns()[0]
+		names, numbers = append(names, c.GetStrings()...), append(numbers, c.GetInts()...)
+		for _, v := range c.GetValues() { // one of them has no name
+			names = append(names, v.GetStringValue())
+		}
+	}
+	switch {
+	case question == drive.Callers:
+		return drive.Answer{Names: names}, nil
+	case question == drive.Path && len(numbers) == 0:
+		return drive.Answer{Count: -1}, nil
+	case len(numbers) != 1:
+		return drive.Answer{}, fmt.Errorf("%d rows instead of one", len(numbers))
+	}
+	return drive.Answer{Count: numbers[0]}, nil
 }
 
 // search returns how many names are found. That they match is judged here: each database ranks them

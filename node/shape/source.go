@@ -155,6 +155,19 @@ func (s *Source) Share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*
 	return out, nil
 }
 
+// Ends implements query.Sharer.
+func (s *Source) Ends(from graph.VertexID, spec *graph.ExpandSpec) ([]*graph.Vertex, bool) {
+	v := s.open()
+	if v == nil {
+		return nil, false
+	}
+	ends, ok := v.Ends(from, spec)
+	if ok {
+		s.followed(from, ends)
+	}
+	return ends, ok
+}
+
 // Remembered returns the vertices that are in memory for a read, with their documentation; nil in
 // the place of the others. It never waits.
 func (k *Keeper) Remembered(read *views.Read, ids []graph.VertexID) []*graph.Vertex {

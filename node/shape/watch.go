@@ -49,6 +49,19 @@ func (s *Source) answered(ids []graph.VertexID, rest []int, count func(r *query.
 	s.say(sums)
 }
 
+// followed says that the ends of a vertex's edges were answered.
+func (s *Source) followed(from graph.VertexID, ends []*graph.Vertex) {
+	if s.tell == nil {
+		return
+	}
+	shards, sums := s.open().Shards(), tally{}
+	sums.of(shards, from).Edges = int64(len(ends))
+	for _, v := range ends {
+		sums.of(shards, v.ID).Rows++
+	}
+	s.say(sums)
+}
+
 func (s *Source) say(sums tally) {
 	for _, r := range sums {
 		s.tell(*r)

@@ -14,8 +14,7 @@ type expandStep struct {
 }
 
 func (s *expandStep) push(b batch) error {
-	spec := graph.ExpandSpec{Out: s.op.Out, In: s.op.In, Types: s.op.Types.Set,
-		Named: s.op.Types.Named}
+	spec := edgesOf(s.op)
 	groups, vs := bySource(b.of(s.op.From))
 	if s.op.Into {
 		spec.Only = targets(b.of(s.op.To))
@@ -40,6 +39,10 @@ func (s *expandStep) push(b batch) error {
 		return err
 	}
 	return s.flush()
+}
+
+func edgesOf(op *plan.Expand) graph.ExpandSpec {
+	return graph.ExpandSpec{Out: op.Out, In: op.In, Types: op.Types.Set, Named: op.Types.Named}
 }
 
 // bySource groups the rows of a column by their vertex. Rows with something else are left out.
@@ -179,8 +182,8 @@ type link struct {
 const linkBytes = 16 + value.EdgeBytes
 
 func newAdjacency(x *run, op *plan.Expand) *adjacency {
-	return &adjacency{x: x, spec: graph.ExpandSpec{Out: op.Out, In: op.In, Types: op.Types.Set,
-		Named: op.Types.Named}, both: op.Out && op.In, bare: op.Reach, lists: map[*read.Vertex][]link{}}
+	return &adjacency{x: x, spec: edgesOf(op), both: op.Out && op.In, bare: op.Reach,
+		lists: map[*read.Vertex][]link{}}
 }
 
 // read makes sure that the edges of vs are there.

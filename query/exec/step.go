@@ -54,6 +54,8 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 		switch {
 		case op.Reach:
 			return &reachStep{flow: f, op: op, adj: newAdjacency(x, op)}, nil
+		case op.For != nil:
+			return &fusedStep{flow: f, op: op}, nil
 		case op.Variable:
 			return &trailStep{flow: f, op: op, adj: newAdjacency(x, op)}, nil
 		}
@@ -79,7 +81,7 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 func (x *run) projectionStep(op plan.Op, f flow) (step, error) {
 	switch op := op.(type) {
 	case *plan.Project:
-		return &projectStep{flow: f, items: op.Items, need: plan.NeedOf(plan.Assigned(op.Items)...)}, nil
+		return newProjectStep(f, op.Items), nil
 	case *plan.Aggregate:
 		return newAggregateStep(f, op), nil
 	case *plan.Distinct:
@@ -203,6 +205,10 @@ type projectStep struct {
 	flow
 	items []plan.Assign
 	need  *plan.Need
+}
+
+func newProjectStep(f flow, items []plan.Assign) *projectStep {
+	return &projectStep{flow: f, items: items, need: plan.NeedOf(plan.Assigned(items)...)}
 }
 
 func (s *projectStep) push(b batch) error {

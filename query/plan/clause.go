@@ -57,7 +57,8 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 			ops = countReached(ops)
 		}
 		if !q.Writes && !o.Plain { // shards do not know what a query has changed
-			ops = b.distribute(ops, slotsOf(columns))
+			out := slotsOf(columns)
+			ops = fuse(b.distribute(ops, out), out)
 		}
 		part := &Part{Ops: ops, Width: s.width}
 		for _, c := range columns {

@@ -93,6 +93,8 @@ type Expand struct {
 	Min, Max int
 	Reach    bool // each end once: trails are not enumerated
 	Reverse  bool // the pattern reads from To to From: turn the list of edges round
+	// For, if there are any, take properties of To, which is all that is read of it.
+	For []Assign
 }
 
 // CountReach gives one row: how many different vertices Reach leads to from all rows together.

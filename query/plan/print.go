@@ -140,7 +140,11 @@ func (p *printer) op(op Op, depth int) {
 func (p *printer) followOp(op Op, depth int) {
 	switch op := op.(type) {
 	case *Expand:
-		p.line(depth, "%s %s%s", op.verb(), op.pattern(), uniqueText(op.Unique))
+		more := uniqueText(op.Unique)
+		if op.For != nil {
+			more += " for " + assigns(op.For)
+		}
+		p.line(depth, "%s %s%s", op.verb(), op.pattern(), more)
 	case *CountReach:
 		but := ""
 		if op.Others {

@@ -27,6 +27,9 @@ type Source interface {
 type Sharer interface {
 	// Share is Lookup for who changes none of the vertices.
 	Share(ctx context.Context, ids []graph.VertexID, doc bool) ([]*graph.Vertex, error)
+	// Ends returns the vertices that Expand would lead to from one, without their documentation; false
+	// unless all are in memory and within MaxEdges.
+	Ends(from graph.VertexID, spec *graph.ExpandSpec) ([]*graph.Vertex, bool)
 }
 
 // Walker is what a Source may be, too: it walks over the graph without reading edges one by one,

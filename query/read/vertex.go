@@ -76,6 +76,15 @@ func (v *Vertex) LoadProperties() (map[string]any, error) {
 	return out, nil
 }
 
+// Properties returns one property of each vertex.
+func (r *Reader) Properties(of []*graph.Vertex, key string) []any {
+	out := make([]any, len(of))
+	for i, v := range of {
+		out[i] = r.env.Load(vertexProperty(v, key, r.snap))
+	}
+	return out
+}
+
 // loaded returns stored properties as Cypher computes with them.
 func (r *Reader) loaded(props graph.Properties) map[string]any {
 	out := make(map[string]any, len(props))

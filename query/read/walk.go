@@ -52,6 +52,20 @@ func (r *Reader) Levels(ctx context.Context, w *graph.Walk, level func([]graph.V
 	return ok, nil
 }
 
+// Ends returns where the edges of a vertex lead, if the source is a Sharer that has all of them in
+// memory and no bound is near.
+func (r *Reader) Ends(from *Vertex, spec graph.ExpandSpec) ([]*graph.Vertex, bool) {
+	s, ok := r.src.(Sharer)
+	spec.MaxEdges = int(min(r.limits.MaxEdges-r.cost.EdgesVisited, expandChunk))
+	if !ok || spec.MaxEdges <= 0 {
+		return nil, false
+	}
+	ends, ok := s.Ends(from.ID, &spec)
+	r.cost.EdgesVisited += int64(len(ends))
+	r.cost.VerticesRead += int64(len(ends))
+	return ends, ok
+}
+
 // path is ShortestPath by a Walker that can tell.
 func (r *Reader) path(ctx context.Context, q *PathSearch) (path []EdgeID, ok bool, err error) {
 	walker, ok := r.src.(Walker)

@@ -29,10 +29,9 @@ func (r *remembered) bytes() int64 {
 	return fixed + int64(len(x.Key)+len(x.Name)+len(x.Path)+len(x.Signature)+len(r.doc))
 }
 
-// recall returns where a vertex would be remembered, nil if that is nowhere. The topology is
-// locked.
-func (v *View) recall(id graph.VertexID, number uint32, known bool) *atomic.Pointer[remembered] {
-	if _, touched := v.touched[number]; !known || touched || !v.shows(id) {
+// recall returns where a vertex of the view's parts would be remembered, nil if that is nowhere.
+func (v *View) recall(number uint32) *atomic.Pointer[remembered] {
+	if _, touched := v.touched[number]; touched {
 		return nil
 	}
 	n := number / blockSize
@@ -50,7 +49,7 @@ func (v *View) Lookup(ids []graph.VertexID, doc bool) (out []*graph.Vertex, rest
 	defer v.t.mu.RUnlock()
 	all := make([]*remembered, len(ids))
 	for i, have := range v.t.findAll(ids) {
-		if at := v.recall(ids[i], have-1, have > 0); at != nil {
+		if at := v.recall(have - 1); have > 0 && at != nil && v.shows(ids[i]) {
 			all[i] = at.Load()
 		}
 	}
@@ -68,6 +67,36 @@ func (v *View) Lookup(ids []graph.VertexID, doc bool) (out []*graph.Vertex, rest
 	return out, rest
 }
 
+// Ends is Lookup of what Expand leads to from one vertex, by numbers alone; false if either would
+// leave something to the rows.
+func (v *View) Ends(from graph.VertexID, spec *graph.ExpandSpec) ([]*graph.Vertex, bool) {
+	at, rest := v.places([]graph.VertexID{from})
+	if len(rest) > 0 || len(v.parts) < len(v.t.parts) {
+		return nil, false
+	}
+	f := filterOf(spec)
+	n := v.count(at, &f)
+	if n > spec.MaxEdges {
+		return nil, false
+	}
+	out := make([]*graph.Vertex, 0, n)
+	to, class := at[0].edges()
+	for i, c := range class {
+		if !f.allows(&v.classes[c]) {
+			continue
+		}
+		var known *remembered
+		if at := v.recall(to[i]); at != nil {
+			known = at.Load()
+		}
+		if known == nil {
+			return nil, false
+		}
+		out = append(out, &known.bare)
+	}
+	return out, true
+}
+
 // Remember takes in what the rows say of vertices, with or without their documentation. When there
 // is no room, everything is forgotten.
 func (v *View) Remember(list []graph.Vertex, doc bool) {
@@ -76,8 +105,9 @@ func (v *View) Remember(list []graph.Vertex, doc bool) {
 	size := int64(0)
 	for i := range list {
 		number, _, known := v.t.find(list[i].ID)
-		at := v.recall(list[i].ID, number, known)
-		if at == nil || list[i].Kind == graph.KindNone { // perhaps its shard could not be read
+		at := v.recall(number)
+		// Of a vertex without a kind perhaps the shard could not be read.
+		if !known || at == nil || !v.shows(list[i].ID) || list[i].Kind == graph.KindNone {
 			continue
 		}
 		r := &remembered{list[i], list[i].Doc, doc}

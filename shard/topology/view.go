@@ -194,15 +194,7 @@ func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph
 	rest []int) {
 	at, rest := v.places(ids)
 	f := filterOf(spec)
-	total := 0
-	for i := range at {
-		_, class := at[i].edges()
-		for _, c := range class {
-			if f.allows(&v.classes[c]) {
-				total++
-			}
-		}
-	}
+	total := v.count(at, &f)
 	if spec.MaxEdges > 0 && total > spec.MaxEdges {
 		return make([]graph.Adjacency, len(ids)), allOf(ids)
 	}
@@ -237,6 +229,20 @@ func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph
 		}
 	}
 	return out, rest
+}
+
+// count returns how many edges of some vertices are followed.
+func (v *View) count(at []located, f *filter) int {
+	total := 0
+	for i := range at {
+		_, class := at[i].edges()
+		for _, c := range class {
+			if f.allows(&v.classes[c]) {
+				total++
+			}
+		}
+	}
+	return total
 }
 
 func allOf(ids []graph.VertexID) []int {
