@@ -74,7 +74,7 @@ func unforeseeable(e Expr) bool {
 	case *Steps, *Reduce:
 		return true
 	case *Call:
-		if e.Fn.Name == "rand" || e.Fn.Name == "randomUUID" {
+		if e.byChance() {
 			return true
 		}
 	}

@@ -80,6 +80,8 @@ type Call struct {
 	Args []Expr
 }
 
+func (c *Call) byChance() bool { return c.Fn.Name == "rand" || c.Fn.Name == "randomUUID" }
+
 // Case is CASE; Subject and Else may be nil.
 type Case struct {
 	Subject    Expr
@@ -213,6 +215,10 @@ func (s slotSet) uses(e Expr) {
 	case *Reduce:
 		delete(s, e.Slot.N)
 		delete(s, e.Acc.N)
+	case *Call:
+		if e.byChance() { // it differs from row to row, so it waits until all rows are there
+			s[lastOfAll] = true
+		}
 	case *Steps: // and what its steps read is not told: they wait for everything
 		s[lastOfAll] = true
 		for _, op := range e.Ops {
