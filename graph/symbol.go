@@ -142,6 +142,7 @@ func ParseSymbol(key string) (Symbol, error) {
 	if s.Package, rest, err = takeWord(rest); err != nil {
 		return s, badKey(key, "package")
 	}
+	s.Descriptors = make([]Descriptor, 0, 3) // package, type, member
 	for rest != "" {
 		var d Descriptor
 		if d, rest, err = takeDescriptor(rest); err != nil {

@@ -80,7 +80,7 @@ func (v *View) Ends(from graph.VertexID, spec *graph.ExpandSpec) ([]*graph.Verte
 		return nil, false
 	}
 	out := make([]*graph.Vertex, 0, n)
-	to, class := at[0].edges()
+	to, class := v.edges(at[0], &f)
 	for i, c := range class {
 		if !f.allows(&v.classes[c]) {
 			continue

@@ -2,6 +2,8 @@ package topology
 
 import (
 	"context"
+	"slices"
+	"sort"
 
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -157,8 +159,19 @@ type located struct {
 	place uint32
 }
 
-func (l *located) edges() (to []uint32, class []uint16) {
-	from, end := l.begin[l.place], l.begin[l.place+1]
+// edges returns those edges of a vertex among which are all that are followed. Of many it leaves
+// out the wrong direction unseen: those that lead out come first.
+func (v *View) edges(l located, f *filter) (to []uint32, class []uint16) {
+	const few = 8
+	from, end := int(l.begin[l.place]), int(l.begin[l.place+1])
+	if end-from > few && (f.out == 0 || f.in == 0) {
+		in := from + sort.Search(end-from, func(i int) bool { return !v.classes[l.class[from+i]].out })
+		if f.in == 0 {
+			end = in
+		} else {
+			from = in
+		}
+	}
 	return l.to[from:end], l.class[from:end]
 }
 
@@ -198,28 +211,28 @@ func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph
 	if spec.MaxEdges > 0 && total > spec.MaxEdges {
 		return make([]graph.Adjacency, len(ids)), allOf(ids)
 	}
-	only := make(map[graph.VertexID]struct{}, len(spec.Only))
-	for _, id := range spec.Only {
-		only[id] = struct{}{}
-	}
-	if len(only) > 0 {
+	var only []uint32 // number+1, sorted
+	if len(spec.Only) > 0 {
+		v.t.mu.RLock()
+		only = v.t.findAll(spec.Only)
+		v.t.mu.RUnlock()
+		slices.Sort(only)
 		total = min(total, len(only))
 	}
 	edges := make([]graph.HalfEdge, 0, total)
 	out = make([]graph.Adjacency, len(ids))
 	for i := range at {
 		from := len(edges)
-		to, class := at[i].edges()
+		to, class := v.edges(at[i], &f)
 		for j, c := range class {
 			if !f.allows(&v.classes[c]) {
 				continue
 			}
-			other := v.id(to[j])
-			if _, wanted := only[other]; len(only) > 0 && !wanted {
+			if _, wanted := slices.BinarySearch(only, to[j]+1); len(only) > 0 && !wanted {
 				continue
 			}
 			k := &v.classes[c]
-			edges = append(edges, graph.HalfEdge{Type: k.typ, Out: k.out, Other: other,
+			edges = append(edges, graph.HalfEdge{Type: k.typ, Out: k.out, Other: v.id(to[j]),
 				Resolution: k.resolution, Provenance: k.provenance, Confidence: k.confidence,
 				Count: k.count})
 		}
@@ -235,7 +248,7 @@ func (v *View) Expand(ids []graph.VertexID, spec *graph.ExpandSpec) (out []graph
 func (v *View) count(at []located, f *filter) int {
 	total := 0
 	for i := range at {
-		_, class := at[i].edges()
+		_, class := v.edges(at[i], f)
 		for _, c := range class {
 			if f.allows(&v.classes[c]) {
 				total++

@@ -40,7 +40,13 @@ type walk struct {
 }
 
 // marks are numbers that a walk has seen.
-type marks struct{ bits []uint64 }
+type marks struct {
+	bits []uint64
+	room []reached // for what the next walk finds
+}
+
+// mostRoom is for how many vertices room is kept between walks.
+const mostRoom = 1 << 13
 
 // mark tells whether a number is new, and marks it.
 func (m *marks) mark(n uint32) bool {
@@ -66,7 +72,7 @@ func (v *View) walk(q *graph.Walk, from graph.VertexID, spec *graph.ExpandSpec) 
 		m.bits = make([]uint64, want)
 	}
 	w := &walk{v: v, q: q, spec: spec, filter: filterOf(spec), seen: m}
-	w.found = append(make([]reached, 0, 32), reached{number: w.number(from), before: -1})
+	w.found = append(m.room[:0], reached{number: w.number(from), before: -1})
 	return w
 }
 
@@ -75,7 +81,7 @@ func (w *walk) pay(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	held := reachedBytes * int64(cap(w.found))
+	held := reachedBytes * int64(len(w.found))
 	edges, bytes := w.edges, held-w.paid
 	w.edges, w.paid = 0, held
 	return w.q.Spend(edges, bytes)
@@ -88,6 +94,9 @@ func (w *walk) end() {
 		if at := int(w.found[i].number / 64); at < len(w.seen.bits) {
 			w.seen.bits[at] = 0
 		}
+	}
+	if cap(w.found) <= mostRoom {
+		w.seen.room = w.found
 	}
 	w.v.t.marks.Put(w.seen)
 }
@@ -122,7 +131,7 @@ func (w *walk) next(ctx context.Context, until *marks) (met int, err error) {
 // follow follows the edges of the vertex at a position, which is in a block. It returns what next
 // does.
 func (w *walk) follow(i int, at located, until *marks) (met int) {
-	ends, class := at.edges()
+	ends, class := w.v.edges(at, &w.filter)
 	for j, c := range class {
 		if k := &w.v.classes[c]; w.filter.allows(k) && w.take(i, ends[j], k.typ, k.out, until) {
 			return len(w.found) - 1
