@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -184,8 +185,15 @@ func explainTo(sink Sink, q *plan.Query) error {
 // checkParams refuses values that a query cannot compute with, and turns machine-sized integers
 // into int64.
 func checkParams(params map[string]Value) (map[string]Value, error) {
-	out := make(map[string]Value, len(params))
+	out, copied := params, false
 	for name, v := range params {
+		switch v.(type) {
+		case string, int64:
+			continue
+		}
+		if !copied {
+			out, copied = maps.Clone(params), true
+		}
 		v = widen(v)
 		if err := value.Check("parameter $"+name, v); err != nil {
 			return nil, &graph.Error{Op: opExecute, Kind: graph.KindInvalid, Err: err}

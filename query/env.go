@@ -146,6 +146,9 @@ func (e *Env) begin(ctx context.Context) (*call, context.Context) {
 }
 
 func (e *Env) beginWith(ctx context.Context, r *read.Reader) (*call, context.Context) {
+	if ends, ok := ctx.Deadline(); ok && time.Until(ends) <= r.Limits().Deadline {
+		return &call{env: e, r: r, cancel: r.Close}, ctx
+	}
 	ctx, cancel := context.WithTimeout(ctx, r.Limits().Deadline)
 	end := func() { cancel(); r.Close() }
 	return &call{env: e, r: r, cancel: end}, ctx

@@ -130,7 +130,7 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 	}
 	limits := query.Limits{MaxRows: int(o.GetMaxRows()), MaxEdges: int64(o.GetMaxEdges()),
 		MaxMemory: int64(o.GetMaxMemory()), AllowPartial: o.GetAllowPartial(), Lender: q.loan}
-	if dl, ok := ctx.Deadline(); ok { // leave time to say so
+	if dl, ok := ctx.Deadline(); ok && limits.AllowPartial { // leave time to send what there is
 		left := time.Until(dl)
 		limits.Deadline = min(left-min(left/10, sayWithin), DefaultDeadline)
 	}

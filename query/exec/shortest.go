@@ -58,7 +58,14 @@ func (s *shortestStep) search(q *read.PathSearch) ([][]*read.EdgeHandle, error) 
 	if err != nil || !found {
 		return nil, err
 	}
-	path, err := r.EdgesOf(ctx, ids, q)
+	var path []*read.EdgeHandle
+	if s.op.Bare {
+		for _, id := range ids {
+			path = append(path, read.HoldEdge(id.Src, id.Dst, &graph.HalfEdge{Type: id.Type, Out: true}))
+		}
+	} else {
+		path, err = r.EdgesOf(ctx, ids, q)
+	}
 	return [][]*read.EdgeHandle{path}, err
 }
 

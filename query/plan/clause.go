@@ -59,6 +59,7 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 		if !q.Writes && !o.Plain { // shards do not know what a query has changed
 			out := slotsOf(columns)
 			ops = fuse(b.distribute(ops, out), out)
+			markBare(ops, out)
 		}
 		part := &Part{Ops: ops, Width: s.width}
 		for _, c := range columns {

@@ -7,7 +7,7 @@
 //	order.go, access.go        where it begins, which edge is followed next
 //	estimate.go                how many rows steps give, by the statistics of the graph
 //	exchange.go                which steps run on the shards
-//	count.go, fuse.go          several steps that become one
+//	count.go, fuse.go          steps that do less where little is asked of them
 //	search.go                  searches for shortest paths
 //	subquery.go                what runs for each row
 //	bind_expr.go               expressions

@@ -22,3 +22,28 @@ func fuse(ops []Op, out []*Slot) []Op {
 	}
 	return ops
 }
+
+// markBare finds a shortest path of which only the length and the vertices are wanted.
+func markBare(ops []Op, out []*Slot) {
+	for i := 0; i+1 < len(ops); i++ {
+		s, ok := ops[i].(*Shortest)
+		path, ok2 := ops[i+1].(*MakePath)
+		if !ok || !ok2 || len(path.Edges) != 1 || path.Edges[0] != s.Edges {
+			continue
+		}
+		read := readBy(ops[i+2:], out)
+		s.Bare = !read[lastOfAll] && !read[s.Edges.N] && !slices.Contains(out, path.To) &&
+			!slices.ContainsFunc(ops[i+2:], func(op Op) bool { return showEdges(operands(op), path.To) })
+	}
+}
+
+// showEdges tells whether expressions may get at the edges of a path.
+func showEdges(list []Expr, path *Slot) bool {
+	return slices.ContainsFunc(list, func(e Expr) bool {
+		c, ok := e.(*Call)
+		if ok && (c.Fn.Name == "length" || c.Fn.Name == "nodes") && c.Args[0] == Expr(path) {
+			return false
+		}
+		return e == Expr(path) || showEdges(Children(e), path)
+	})
+}

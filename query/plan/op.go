@@ -125,6 +125,7 @@ type Shortest struct {
 	Min, Max int
 	Count    int
 	Groups   bool
+	Bare     bool // nothing is asked of the edges but their ends
 }
 
 // Gather makes a list of the values that a variable has in the repetitions of a path.

@@ -166,6 +166,9 @@ func (p *printer) followOp(op Op, depth int) {
 		}
 		x := Expand{From: op.From, To: op.To, Edge: op.Edges, Out: op.Out, In: op.In, Types: op.Types,
 			Variable: true, Min: op.Min, Max: op.Max}
+		if op.Bare {
+			x.Edge = nil
+		}
 		p.line(depth, "%s %s", all, x.pattern())
 	case *Repeat:
 		p.line(depth, "repeat %s from (%s) to (%s)%s", lengthText(op.Min, op.Max), op.From.Name,

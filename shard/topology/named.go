@@ -48,8 +48,11 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 		text += "\x00"
 	}
 	s, names := search{v, text, rarest(text), spec.Kinds}, 0
-	found = make([][]Named, len(v.own))
-	for i, own := range v.own {
+	found = make([][]Named, len(v.parts))
+	for i, p := range v.parts {
+		v.t.mu.RLock()
+		own := p.own // it only grows; the view has no blocks for what is newer
+		v.t.mu.RUnlock()
 		for _, n := range own {
 			if int(n) >= len(v.blocks) || v.blocks[n] == nil {
 				continue

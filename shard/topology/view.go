@@ -18,7 +18,6 @@ type View struct {
 	blocks  []*block
 	classes []class
 	parts   []*Part             // that it shows
-	own     [][]uint32          // their blocks
 	touched map[uint32]struct{} // read from the rows
 	rows    ReadRows
 }
@@ -67,12 +66,7 @@ func (t *Topology) open(parts []*Part, at graph.Timestamp, sees Sees, rows ReadR
 }
 
 func (t *Topology) view(parts []*Part, rows ReadRows) *View {
-	v := &View{t: t, ids: t.ids, blocks: t.blocks, classes: t.classes, rows: rows,
-		parts: parts, own: make([][]uint32, len(parts))}
-	for i, p := range parts {
-		v.own[i] = p.own
-	}
-	return v
+	return &View{t: t, ids: t.ids, blocks: t.blocks, classes: t.classes, rows: rows, parts: parts}
 }
 
 // seen returns the vertices that versions touch which a read sees and the blocks do not have; false
