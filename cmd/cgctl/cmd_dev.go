@@ -126,6 +126,9 @@ func (a *app) devCluster(cmd *cobra.Command, d *devFlags, args []string) (*local
 			c.Dir(), c.Size(), d.nodes).
 			WithRemedy("`cgctl dev down --purge` deletes it, --dir names another place")
 	}
+	if len(args) > 0 {
+		fmt.Fprintf(a.err, "# the cluster in %s keeps the flags that it was made with\n", c.Dir())
+	}
 	return c, nil
 }
 
