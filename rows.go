@@ -181,8 +181,14 @@ func (r *Rows) Batches() iter.Seq2[*queryv1.Rows, error] {
 	return func(yield func(*queryv1.Rows, error) bool) {
 		defer r.Close()
 		for {
-			if r.batch != nil && !yield(r.batch, nil) {
-				return
+			if r.batch != nil {
+				if _, err := api.CountRows(r.batch, len(r.columns)); err != nil {
+					yield(nil, err)
+					return
+				}
+				if !yield(r.batch, nil) {
+					return
+				}
 			}
 			r.batch = nil
 			if r.trailer != nil {

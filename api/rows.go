@@ -5,20 +5,28 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// Rows returns the values of a batch row by row; nil if it has none. Columns of different lengths
-// are an error of kind corrupt.
-func Rows(batch *queryv1.Rows) ([][]*queryv1.Value, error) {
-	columns, n := batch.GetColumns(), 0
-	for j, c := range columns {
+// CountRows returns how many rows a batch has. Unless it has width columns of one length, that is
+// an error of kind corrupt.
+func CountRows(batch *queryv1.Rows, width int) (n int, err error) {
+	fits := len(batch.GetColumns()) == width
+	for j, c := range batch.GetColumns() {
 		has := len(c.GetStrings()) + len(c.GetInts()) + len(c.GetValues())
-		if j > 0 && has != n {
-			return nil, graph.Errorf("api.Rows", graph.KindCorrupt,
-				"column %d of an answer has %d values, those before it have %d", j+1, has, n)
-		}
-		n = has
+		fits, n = fits && (j == 0 || has == n), has
 	}
+	if !fits {
+		return 0, graph.Errorf("api.Rows", graph.KindCorrupt,
+			"a batch of the answer is not %d columns of one length", width).
+			WithRemedy("use a client of the nodes' version")
+	}
+	return n, nil
+}
+
+// Rows returns the values of a batch row by row; nil if it has none. It fails like CountRows.
+func Rows(batch *queryv1.Rows) ([][]*queryv1.Value, error) {
+	columns := batch.GetColumns()
+	n, err := CountRows(batch, len(columns))
 	if n == 0 {
-		return nil, nil
+		return nil, err
 	}
 	width := len(columns)
 	rows, cells := make([][]*queryv1.Value, n), make([]*queryv1.Value, n*width)

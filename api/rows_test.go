@@ -16,6 +16,9 @@ func TestRows(t *testing.T) {
 		rows[1][0].GetStringValue() != "b" || rows[1][1].GetIntValue() != -2 || rows[1][2] != yes {
 		t.Errorf("%v, %v", rows, err)
 	}
+	if _, err := CountRows(&queryv1.Rows{}, 1); !graph.IsKind(err, graph.KindCorrupt) {
+		t.Errorf("a batch of another version, which has no columns: %v", err)
+	}
 	batch.Columns[1].Ints = []int64{1, 2, 3}
 	if _, err := Rows(batch); !graph.IsKind(err, graph.KindCorrupt) {
 		t.Errorf("a column that is too long: %v", err)
