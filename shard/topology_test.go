@@ -125,6 +125,12 @@ func (x *shape) compare(at graph.Timestamp, ids []graph.VertexID) error {
 		return seen
 	}
 	if alone := x.t.Parts()[x.served%len(x.shards)].Open(at, sees); alone != nil {
+		got, _ := alone.Lookup(ids, false)
+		for i, id := range ids {
+			if got[i] != nil && !alone.Shards()[0].Slots.Has(id.Slot()) {
+				return fmt.Errorf("one part tells of %s, which is another's", id)
+			}
+		}
 		if err := x.looked(alone, ids, home); err != nil {
 			return fmt.Errorf("one part at %s: %w", at, err)
 		}
