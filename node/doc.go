@@ -20,6 +20,7 @@
 //	views.Chooser           chooses the timestamp, newSource binds to it
 //	query.Env               resolves, plans and runs (package query), asking the source in batches
 //	source.scatter          groups ids by shard and asks the shards side by side
+//	source.Send             has other nodes run the first steps of the plan on their shards
 //	source.openReader       the own replica if it has applied what the view needs, else another's,
 //	                        the leader's where the timestamp is not closed yet
 //	shard.View              rows visible at the view (package shard)

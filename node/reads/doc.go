@@ -1,5 +1,6 @@
 // Package reads is both ends of a read of one shard that another node serves: the reader that asks,
-// and the answer. It knows neither which node is asked nor how a replica is opened.
+// and the answer; Source offers any reader to a query. It knows neither which node is asked nor how
+// a replica is opened.
 //
 // Invariants:
 //
