@@ -246,3 +246,20 @@ func TestScanForgets(t *testing.T) {
 		}
 	}
 }
+
+// Rows of one batch that share a long value make a key of it each: the bound ends that early.
+func TestKeysOfOneBatch(t *testing.T) {
+	m := denseSource(t, 1)
+	env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{MaxMemory: 4 << 20, Deadline: time.Hour}}
+	params := map[string]Value{"long": strings.Repeat("x", 1<<20)}
+	for _, end := range []string{"i, $long, count(*)", "DISTINCT i, $long"} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := env.Execute(t.Context(), "UNWIND range(1, 1000) AS i RETURN "+end, params, &countSink{})
+		runtime.ReadMemStats(&after)
+		took := after.TotalAlloc - before.TotalAlloc
+		if graph.ReasonOf(err) != graph.ReasonMemory || took > 64<<20 {
+			t.Errorf("%s: %v after %d MiB", end, err, took>>20)
+		}
+	}
+}

@@ -58,7 +58,11 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 		Procedures: c.procedure, Profile: profile, OnBound: func(err error) error { return err },
 		Sink: func(b Batch) error {
 			out.Batches = append(out.Batches, b)
-			return c.r.Charge(int64(b.Len()*len(q.Columns)) * valueBytes)
+			bytes := int64(b.Len()*len(b)) * valueBytes
+			for _, column := range b {
+				bytes += value.Size(column)
+			}
+			return c.r.Charge(bytes)
 		}})
 	if err != nil {
 		return nil, err
@@ -86,8 +90,8 @@ func fits(p *graph.TxnPart) error {
 		"limit of %d", size, graph.MaxBatchBytes).WithRemedy("cut it into parts, e.g. with LIMIT")
 }
 
-// valueBytes is about what a value of an answer takes that waits for the commit.
-const valueBytes = 64
+// valueBytes is about what a value of an answer that waits for the commit takes beside its Size.
+const valueBytes = 32
 
 // settled is what functions are told of the outside where a query must give the same when it runs
 // again: the time of its snapshot, and chance that follows from its id.

@@ -16,6 +16,7 @@ type aggregateStep struct {
 	groups map[string]*group
 	sorted []*group // in the order in which they came up
 	held   int64
+	owed   int64
 }
 
 type group struct {
@@ -36,13 +37,28 @@ func (s *aggregateStep) push(b batch) error {
 	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}
-	before := s.held
 	groups, err := s.groupsOf(b)
 	for i := 0; err == nil && i < len(s.op.Aggs); i++ {
 		err = s.add(i, b, groups)
 	}
-	// Only now may the bound end the step: a partial answer has the same rows in all aggregates.
-	return cmp.Or(err, s.x.r.Charge(s.held-before))
+	return cmp.Or(err, s.pay())
+}
+
+// mostOwed is what a batch may add before it is charged. Below that the bound on memory ends the
+// step between batches, so that a partial answer has the same rows in all aggregates.
+const mostOwed = 4 << 20
+
+func (s *aggregateStep) hold(bytes int64) error {
+	if s.owed += bytes; s.owed < mostOwed {
+		return nil
+	}
+	return s.pay()
+}
+
+func (s *aggregateStep) pay() error {
+	bytes := s.owed
+	s.held, s.owed = s.held+bytes, 0
+	return s.x.r.Charge(bytes)
 }
 
 // groupsOf returns the group of each row.
@@ -70,7 +86,9 @@ func (s *aggregateStep) groupsOf(b batch) ([]*group, error) {
 		}
 		g.w = s.x.r.Keep(g.w)
 		s.groups[string(key)], out[i] = g, g
-		s.held += int64(2*len(key)) + rowBytes(g.w) + 96
+		if err := s.hold(int64(2*len(key)) + rowBytes(g.w) + 96); err != nil {
+			return nil, err
+		}
 	}
 	return out, nil
 }
@@ -101,7 +119,9 @@ func (s *aggregateStep) add(k int, b batch, groups []*group) error {
 			return err
 		}
 		if len(args) > 0 && args[0] != nil && (a.Distinct || a.Fn.Keeps) {
-			s.held += 40 + value.Size(args[0])
+			if err := s.hold(40 + value.Size(args[0])); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ type RunOptions struct {
 func Run(ctx context.Context, r *read.Reader, q *plan.Query, opts RunOptions) error {
 	out := &output{left: r.Limits().MaxRows}
 	if q.Distinct {
-		out.seen = rowSet{}
+		out.seen = &rowSet{}
 	}
 	for _, part := range q.Parts {
 		x := newRun(ctx, r, q, part, &opts)
@@ -73,8 +73,8 @@ type output struct {
 	sink  func(read.Batch) error
 	slots []int // none for a query that returns nothing
 	need  *plan.Need
-	left  int    // rows until the bound
-	seen  rowSet // for UNION
+	left  int     // rows until the bound
+	seen  *rowSet // for UNION
 }
 
 func (o *output) push(b batch) error {
@@ -82,9 +82,8 @@ func (o *output) push(b batch) error {
 		return nil
 	}
 	if o.seen != nil {
-		var charge int64
-		b, charge = o.seen.add(b, o.slots)
-		if err := o.x.r.Charge(charge); err != nil {
+		var err error
+		if b, err = o.seen.add(o.x.r, b, o.slots); err != nil {
 			return err
 		}
 	}

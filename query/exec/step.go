@@ -7,6 +7,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/plan"
+	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
@@ -332,12 +333,11 @@ type distinctStep struct {
 	flow
 	slots []int
 	seen  rowSet
-	held  int64
 }
 
 // newDistinctStep compares the slots; row, if not nil, is compared too.
 func newDistinctStep(f flow, slots []*plan.Slot, row *plan.Slot) *distinctStep {
-	s := &distinctStep{flow: f, seen: rowSet{}}
+	s := &distinctStep{flow: f}
 	if row != nil {
 		s.slots = append(s.slots, row.N)
 	}
@@ -348,38 +348,46 @@ func newDistinctStep(f flow, slots []*plan.Slot, row *plan.Slot) *distinctStep {
 }
 
 func (s *distinctStep) push(b batch) error {
-	b, charge := s.seen.add(b, s.slots)
-	s.held += charge
-	if err := s.x.r.Charge(charge); err != nil {
+	b, err := s.seen.add(s.x.r, b, s.slots)
+	if err != nil {
 		return err
 	}
 	return s.pass(b)
 }
 
 func (s *distinctStep) finish() error {
+	s.x.r.Release(s.seen.held)
 	s.seen = rowSet{}
-	s.x.r.Release(s.held)
-	s.held = 0
 	return s.flow.finish()
 }
 
 // rowSet has rows by their keys.
-type rowSet map[string]struct{}
+type rowSet struct {
+	keys map[string]struct{}
+	held int64
+}
 
-// add returns the rows whose values in some slots are new, and how many bytes they take in the set.
-func (set rowSet) add(b batch, slots []int) (fresh batch, bytes int64) {
+// add returns the rows whose values in some slots are new. Each is charged to r as it comes.
+func (set *rowSet) add(r *read.Reader, b batch, slots []int) (fresh batch, err error) {
+	if set.keys == nil {
+		set.keys = map[string]struct{}{}
+	}
 	var key []byte
 	fresh = b.where(func(i int) bool {
+		if err != nil {
+			return false
+		}
 		key = key[:0]
 		for _, slot := range slots {
 			key = value.AppendKey(key, b.cols[slot].at(i))
 		}
-		_, had := set[string(key)]
+		_, had := set.keys[string(key)]
 		if !had {
-			set[string(key)] = struct{}{}
-			bytes += int64(len(key)) + 40
+			bytes := int64(len(key)) + 40
+			set.keys[string(key)], set.held = struct{}{}, set.held+bytes
+			err = r.Charge(bytes)
 		}
 		return !had
 	})
-	return fresh, bytes
+	return fresh, err
 }

@@ -11,13 +11,17 @@ func Size(v any) int64 {
 	case []any:
 		n := int64(24)
 		for _, e := range v {
-			n += CellBytes + Size(e)
+			if n += CellBytes + Size(e); n > huge {
+				break
+			}
 		}
 		return n
 	case map[string]any:
 		n := int64(48)
 		for k, e := range v {
-			n += int64(len(k)) + 48 + Size(e)
+			if n += int64(len(k)) + 48 + Size(e); n > huge {
+				break
+			}
 		}
 		return n
 	case *Edge:
@@ -27,6 +31,9 @@ func Size(v any) int64 {
 	}
 	return 16
 }
+
+// huge is where Size stops counting: a list can hold one long list very often.
+const huge = 8 << 30
 
 // EdgeBytes is what an edge takes that a row holds.
 const EdgeBytes = 136
