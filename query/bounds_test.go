@@ -263,3 +263,14 @@ func TestKeysOfOneBatch(t *testing.T) {
 		}
 	}
 }
+
+// Behind a clause that writes, too, what was computed for a batch is gone with it.
+func TestMemoryOfExpressionsInWrites(t *testing.T) {
+	m := denseSource(t, 1)
+	env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{MaxMemory: 8 << 20, Deadline: time.Hour}}
+	_, err := env.Write(t.Context(), graph.TxnID{1}, "UNWIND range(1, 8000) AS i WITH i, null AS n "+
+		"SET n.x = 1 WITH range(i, i + 99) AS l RETURN count(l)", nil)
+	if err != nil {
+		t.Error(err)
+	}
+}

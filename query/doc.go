@@ -33,5 +33,7 @@
 //     by Cypher is found through a label that is not ingest's, or in a condition with more than =.
 //   - A query that writes is one transaction (Write). What ingest gave takes labels and properties
 //     on top; other changes of it are refused by name.
+//   - Shards add up their own numbers first: sum and avg of floats may be rounded otherwise in a
+//     cluster of other shards.
 //   - AS OF stands before the first clause and holds for the whole query.
 package query

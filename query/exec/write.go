@@ -53,7 +53,7 @@ func (s *gateStep) finish() error {
 		s.x.rely(rows)
 	}
 	for part := range slices.Chunk(rows, read.BatchRows) {
-		if err := s.next.push(batchOf(part...)); err == errDone {
+		if err := s.pass(batchOf(part...)); err == errDone {
 			break
 		} else if err != nil {
 			return err
