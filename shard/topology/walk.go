@@ -82,6 +82,9 @@ func (w *walk) pay(ctx context.Context) error {
 		return err
 	}
 	held := reachedBytes * int64(len(w.found))
+	if cap(w.found) > mostRoom { // it has outgrown what is lent
+		held = reachedBytes * int64(cap(w.found))
+	}
 	edges, bytes := w.edges, held-w.paid
 	w.edges, w.paid = 0, held
 	return w.q.Spend(edges, bytes)
