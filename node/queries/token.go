@@ -25,7 +25,7 @@ type token struct {
 }
 
 const (
-	tokenVersion = 1
+	tokenVersion = 2
 	tokenBytes   = 33
 )
 

@@ -128,7 +128,8 @@ func answerScan(ctx context.Context, r Reader, fast query.Source, data []byte) (
 // scanPage asks fast for names, which mostly fit one page.
 func scanPage(ctx context.Context, r Reader, fast query.Source, spec *graph.ScanSpec) (
 	vs []graph.Vertex, next []byte, err error) {
-	if len(spec.Cursor) == 0 && spec.Index != graph.IndexKind {
+	names := spec.Index == graph.IndexName || spec.Index == graph.IndexNameLower
+	if len(spec.Cursor) == 0 && names {
 		spec.Cursor = nil
 		err = fast.Scan(ctx, spec, func(found []graph.Vertex) error {
 			vs = append(vs, found...)
