@@ -25,7 +25,8 @@ const layers = `
 0 | graph/camel graph/wire                < graph
 0 | graph                                 < graph/moment
 0 | graph graph/wire                      < graph/statistics
-0 |                                       < vector
+0 |                                       < vector/kernel
+0 | vector/kernel                         < vector
 0 |                                       < embed
 
 1 | graph                                 < shard/disk
