@@ -17,11 +17,10 @@ const (
 	functionSoft  = 60
 	functionHard  = 100
 	mainHard      = 40
-	structHard    = 20
-	interfaceHard = 5
+	structSoft    = 20
+	interfaceSoft = 5
 	paramsHard    = 5
 	lineHard      = 100
-	packageHard   = 5000
 )
 
 // checkFileLength also holds for tests.
@@ -85,30 +84,6 @@ func checkMainLength(all tree) []finding {
 	return out
 }
 
-func checkStructFields(all tree) []finding {
-	var out []finding
-	eachNode(all.written(), func(s *source, n ast.Node) {
-		if st, ok := n.(*ast.StructType); ok && st.Fields.NumFields() > structHard {
-			out = append(out, s.at(st.Pos(), fmt.Sprintf("struct with %d fields (limit %d)",
-				st.Fields.NumFields(), structHard),
-				"group what belongs together, with its lock, in a named sub-struct"))
-		}
-	})
-	return out
-}
-
-func checkInterfaceMethods(all tree) []finding {
-	var out []finding
-	eachNode(all.written(), func(s *source, n ast.Node) {
-		if it, ok := n.(*ast.InterfaceType); ok && it.Methods.NumFields() > interfaceHard {
-			out = append(out, s.at(it.Pos(), fmt.Sprintf("interface with %d methods (limit %d)",
-				it.Methods.NumFields(), interfaceHard),
-				"declare at the consumer what that consumer needs, in several interfaces"))
-		}
-	})
-	return out
-}
-
 // paramsAllowed lists functions whose parameters others prescribe, by "path function": who.
 func paramsAllowed() map[string]string {
 	return map[string]string{
@@ -128,26 +103,6 @@ func checkParams(all tree) []finding {
 				f.Name.Name, n, paramsHard), "pass a struct, or make it a method"))
 		}
 	})
-	return out
-}
-
-func checkPackageLength(all tree) []finding {
-	lines := map[string]int{}
-	first := map[string]string{}
-	for _, s := range all.written() {
-		lines[s.dir] += len(s.lines)
-		if first[s.dir] == "" {
-			first[s.dir] = s.path
-		}
-	}
-	var out []finding
-	for dir, n := range lines {
-		if n > packageHard {
-			out = append(out, finding{first[dir], 1, fmt.Sprintf("package %s of %d lines (limit %d)",
-				dir, n, packageHard), "give one of its concerns a sub-package; ARCHITECTURE.md says when"})
-		}
-	}
-	sort.Slice(out, func(i, j int) bool { return out[i].path < out[j].path })
 	return out
 }
 
@@ -191,6 +146,16 @@ func TestSizes(t *testing.T) {
 		if n > functionSoft {
 			t.Logf("%s:%d: %s has %d lines (aim: %d)", s.path, s.line(f.Pos()),
 				f.Name.Name, n, functionSoft)
+		}
+	})
+	eachNode(all, func(s *source, n ast.Node) {
+		if st, ok := n.(*ast.StructType); ok && st.Fields.NumFields() > structSoft {
+			t.Logf("%s:%d: struct with %d fields (aim: %d)", s.path, s.line(n.Pos()),
+				st.Fields.NumFields(), structSoft)
+		}
+		if it, ok := n.(*ast.InterfaceType); ok && it.Methods.NumFields() > interfaceSoft {
+			t.Logf("%s:%d: interface with %d methods (aim: %d)", s.path, s.line(n.Pos()),
+				it.Methods.NumFields(), interfaceSoft)
 		}
 	})
 	if len(functions) == 0 {

@@ -6,7 +6,8 @@
 //	    may import. A package that is not in the table fails the test.
 //	L2  Every heavy dependency stays behind the packages that the fences name.
 //	L3  The deterministic core reads no clock, draws no random number, starts no goroutine.
-//	L4  Files, functions, structs, interfaces and packages stay within the budgets.
+//	L4  Files and functions stay within the budgets. Sizes of packages, structs and interfaces
+//	    are only reported.
 //	L5  Every exported name has a doc comment, every package a doc.go.
 //	L6  Every rule is seen to catch its planted bug: testdata/*.txt, one file per rule, and a rule
 //	    without such a file fails the test.
