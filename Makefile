@@ -183,7 +183,7 @@ chaos-campaign: build ## KIND=failover|stall|restart|power|kill9 ROUNDS=n (needs
 	@scripts/chaos.sh campaign '$(or $(KIND),failover)'
 
 .PHONY: size
-size: build ## print the sizes of the binaries, fail above the bars in docs/size.txt
+size: build ## print the sizes of the binaries, fail above 40 MiB
 	@scripts/size.sh
 
 .PHONY: tools
