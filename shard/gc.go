@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/shard/collect"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
 // collect carries out one GC command: it looks at about MaxRows versions from the cursor on and
@@ -71,7 +71,7 @@ func (a *applier) sweep(cursor []byte, most int, r *Result) (next []byte, err er
 	if err != nil {
 		return nil, err
 	}
-	var versions []collect.Version
+	var versions []mvcc.Version
 	var row []byte
 	var dead []graph.Timestamp
 	seen := 0
@@ -102,7 +102,7 @@ func (a *applier) sweep(cursor []byte, most int, r *Result) (next []byte, err er
 		for ok && bytes.Equal(key, row) {
 			lazy := it.LazyValue()
 			at, ended := a.committedAt(id)
-			versions = append(versions, collect.Version{ID: id, At: at, Ended: ended,
+			versions = append(versions, mvcc.Version{ID: id, At: at, Ended: ended,
 				Tombstone: lazy.Len() == 0})
 			seen++
 			if ok = it.Next(); ok {

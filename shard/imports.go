@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/shard/collect"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 	"github.com/codegraphdb/codegraph/shard/written"
 )
 
@@ -118,7 +118,7 @@ func decodeImport(b []byte) (*importState, error) {
 	if len(b) > 0 && b[0] != importFormat {
 		return nil, unsupported("Open", "import row", b[0], importFormat)
 	}
-	r := collect.Numbers{Rest: b[min(1, len(b)):]}
+	r := mvcc.Numbers{Rest: b[min(1, len(b)):]}
 	s := &importState{repo: graph.RepoID(r.Next()), attempt: uint32(r.Next()), next: r.Next(),
 		sealed: r.Next(), decided: r.Next(), commit: graph.Timestamp(r.Next())}
 	n := r.Next()

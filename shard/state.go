@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/shard/collect"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
 // storeFormat is the version of everything in a store; a newer one is refused.
@@ -31,7 +31,7 @@ type state struct {
 	base        uint64
 	incarnation uint64
 	desc        Descriptor
-	gc          collect.State
+	gc          mvcc.State
 	imports     map[graph.Timestamp]*importState
 	slots       map[graph.Slot]*slotState
 	kinds       map[byte]int64
@@ -123,11 +123,11 @@ func (st *state) load(key, v []byte) error {
 			err = unsupported("Open", "shard store", v[0], storeFormat)
 		}
 	case 'g':
-		if len(v) > 0 && v[0] != collect.Format {
-			return unsupported("Open", "GC row", v[0], collect.Format)
+		if len(v) > 0 && v[0] != mvcc.Format {
+			return unsupported("Open", "GC row", v[0], mvcc.Format)
 		}
 		var ok bool
-		if st.gc, ok = collect.Decode(v); !ok {
+		if st.gc, ok = mvcc.Decode(v); !ok {
 			return bad
 		}
 	case 'i':

@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/shard/disk"
-	"github.com/codegraphdb/codegraph/shard/sight"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
 // Shared is what the replicas of a node share: caches and the right to compact.
@@ -21,7 +21,7 @@ type store struct {
 	db       *pebble.DB
 	name     string
 	refs     atomic.Int64
-	outcomes atomic.Pointer[sight.Outcomes]
+	outcomes atomic.Pointer[mvcc.Outcomes]
 	closed   func() error // after the database is closed
 	recent   *disk.Recent // guarded by Shard.apply
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/shard/disk"
-	"github.com/codegraphdb/codegraph/shard/sight"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
 // checkEvery is how many rows or vertices are read between looks at the context.
@@ -19,7 +19,7 @@ const checkEvery = 256
 // View reads the shard at one timestamp. It sees one state of the store, whatever is applied
 // meanwhile. It is for one goroutine and must be closed.
 type View struct {
-	sight.Sight
+	mvcc.Sight
 	s       *Shard
 	store   *store
 	memo    map[graph.Timestamp]bool
@@ -38,7 +38,7 @@ func (s *Shard) View(v graph.View) (*View, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := &View{Sight: sight.Sight{At: v.At}, s: s, store: st, memo: map[graph.Timestamp]bool{}}
+	view := &View{Sight: mvcc.Sight{At: v.At}, s: s, store: st, memo: map[graph.Timestamp]bool{}}
 	if err := view.open(); err != nil {
 		return nil, errors.Join(err, view.Close())
 	}

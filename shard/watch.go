@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/shard/sight"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
 // Watcher keeps something that follows from the rows of vertices. It is told before anybody can
@@ -90,18 +90,18 @@ func (v *View) Versions(ctx context.Context,
 }
 
 // Sight returns what a view at v would make of versions now, without opening one.
-func (s *Shard) Sight(v graph.View) (*sight.Sight, error) {
+func (s *Shard) Sight(v graph.View) (*mvcc.Sight, error) {
 	cur, err := s.current("Sight")
 	if err != nil {
 		return nil, err
 	}
-	x := &sight.Sight{At: v.At, Known: cur.outcomes.Load(), Applied: s.summary.Load().Applied}
+	x := &mvcc.Sight{At: v.At, Known: cur.outcomes.Load(), Applied: s.summary.Load().Applied}
 	x.Bring(v.Outcomes)
 	return x, cur.release()
 }
 
-func newOutcomes(st *state) *sight.Outcomes {
-	o := &sight.Outcomes{Watermark: st.gc.Watermark, Safepoint: st.gc.Safepoint, Pins: st.gc.Pins}
+func newOutcomes(st *state) *mvcc.Outcomes {
+	o := &mvcc.Outcomes{Watermark: st.gc.Watermark, Safepoint: st.gc.Safepoint, Pins: st.gc.Pins}
 	for id, s := range st.imports {
 		if s.decided != 0 {
 			o.Add(id, s.decided, s.commit)

@@ -30,12 +30,11 @@ const layers = `
 0 |                                       < embed
 
 1 | graph                                 < shard/disk
-1 | graph                                 < shard/collect
 1 | graph                                 < shard/fetch
 1 | graph graph/statistics                < shard/topology
-1 | graph                                 < shard/sight
+1 | graph                                 < shard/mvcc
 1 | graph                                 < shard/written
-1 | graph vector shard/disk shard/collect shard/sight shard/written < shard
+1 | graph vector shard/disk shard/mvcc shard/written < shard
 1 |                                       < raftlog/deadline
 1 | graph                                 < raftlog/boltcheck
 1 | graph raftlog/deadline raftlog/boltcheck < raftlog
@@ -103,7 +102,7 @@ const layers = `
 3 | graph txn                             < node/closed
 3 | graph cluster api/... node/oracle node/closed < node/views
 3 | graph graph/wire api/... query        < node/reads
-3 | graph graph/statistics api/... cluster query shard shard/sight shard/topology node/views
+3 | graph graph/statistics api/... cluster query shard shard/mvcc shard/topology node/views
     < node/shape
 3 | graph query query/parse query/temporal query/value api/... < node/wire
 3 | graph query api/... node/txns node/wire < node/statements

@@ -10,7 +10,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/query"
 	"github.com/codegraphdb/codegraph/shard"
-	"github.com/codegraphdb/codegraph/shard/sight"
+	"github.com/codegraphdb/codegraph/shard/mvcc"
 	"github.com/codegraphdb/codegraph/shard/topology"
 )
 
@@ -73,7 +73,7 @@ func (k *Keeper) view(read *views.Read, rows topology.ReadRows) *topology.View {
 }
 
 func (t *kept) sees(view graph.View) topology.Sees {
-	sights := map[uint64]*sight.Sight{}
+	sights := map[uint64]*mvcc.Sight{}
 	return func(shard uint64, version graph.Timestamp) bool {
 		at := sights[shard]
 		if at == nil {
