@@ -6,7 +6,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/shard/mvcc"
-	"github.com/codegraphdb/codegraph/shard/written"
 )
 
 // importState is what the shard knows of one import.
@@ -19,7 +18,7 @@ type importState struct {
 	decided uint64   // log index of the outcome; zero while unknown
 	commit  graph.Timestamp
 
-	written written.Rows // not stored
+	written writtenRows // not stored
 }
 
 // maxAhead bounds how far batches may overtake each other.

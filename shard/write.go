@@ -6,7 +6,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/planted"
-	"github.com/codegraphdb/codegraph/shard/written"
 )
 
 func bigU64(b []byte) uint64 { return binary.BigEndian.Uint64(b) }
@@ -29,7 +28,7 @@ func (a *applier) write(e *Entry, body []byte, r *Result) error {
 	s := a.st.imports[b.Import]
 	first := s == nil
 	if first {
-		s = &importState{next: 1, written: written.Rows{}}
+		s = &importState{next: 1, written: writtenRows{}}
 	}
 	if r.Duplicate, r.Err = s.admit(b); r.Duplicate || r.Err != nil {
 		r.SealIndex = s.sealed
@@ -93,7 +92,7 @@ func (a *applier) rows(s *importState, b *graph.Batch) error {
 	}
 	for i := range b.Rows {
 		row := &b.Rows[i]
-		if err := a.put(b.Import, i, row, again[written.Owner(row.Key)]); err != nil {
+		if err := a.put(b.Import, i, row, again[keyOwner(row.Key)]); err != nil {
 			return errorf("Apply", graph.KindOther, "shard %d: %w", a.st.desc.ID, err)
 		}
 	}

@@ -33,8 +33,7 @@ const layers = `
 1 | graph                                 < shard/fetch
 1 | graph graph/statistics                < shard/topology
 1 | graph                                 < shard/mvcc
-1 | graph                                 < shard/written
-1 | graph vector shard/disk shard/mvcc shard/written < shard
+1 | graph vector shard/disk shard/mvcc    < shard
 1 |                                       < raftlog/deadline
 1 | graph                                 < raftlog/boltcheck
 1 | graph raftlog/deadline raftlog/boltcheck < raftlog
