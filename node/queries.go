@@ -9,7 +9,6 @@ import (
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
 	"github.com/codegraphdb/codegraph/node/queries"
-	"github.com/codegraphdb/codegraph/node/statements"
 	"github.com/codegraphdb/codegraph/query"
 )
 
@@ -23,7 +22,7 @@ const leastQueryMemory = 64 << 20
 // memory: the rest is for storage, caches, and what the collector has not freed yet.
 func (n *Node) openQueries() {
 	n.servers.queries = queries.NewServer(queries.Options{Cluster: forQueries{n}, Node: n.id(),
-		Writes: statements.Server{Txns: n.servers.txns},
+		Txns:   n.servers.txns,
 		Logger: n.logger, Bounds: admission.BoundsFor(runtime.GOMAXPROCS(0)),
 		Memory: max(n.opts.MemoryLimit/4, leastQueryMemory), Slow: n.opts.SlowQuery})
 }

@@ -104,11 +104,9 @@ const layers = `
 3 | graph graph/statistics api/... cluster query shard shard/mvcc shard/topology node/views
     < node/shape
 3 | graph query query/parse query/temporal query/value api/... < node/wire
-3 | graph query api/... node/txns node/wire < node/statements
 3 | graph                                 < node/admission
 3 | graph graph/moment graph/statistics query query/ast query/parse query/check api api/...
-    node/admission node/wire
-    node/statements < node/queries
+    node/admission node/wire node/txns < node/queries
 3 | graph raftlog shard/fetch             < node/checkpoints
 3 | graph api api/... shard raftlog cluster node/transport node/timing node/datadir node/checkpoints
     < node/group
@@ -120,10 +118,9 @@ const layers = `
     < node/operations
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/timing node/host node/datadir node/oracle
-    node/txns node/wire node/statements node/group node/integrity node/metagroup node/operators
+    node/txns node/wire node/queries node/group node/integrity node/metagroup node/operators
     node/retention node/closed node/views node/reads node/figures node/settings node/jobs
-    node/operations node/admission node/queries node/shape
-    < node
+    node/operations node/admission node/shape < node
 3 | graph api api/...                     < codegraph
 
 4 | codegraph graph api api/...           < internal/localcluster

@@ -14,4 +14,11 @@
 //	QS3  All pages of an answer are cut out of the same whole, read from one snapshot.
 //	QS4  A token is taken only with the request that it was given for.
 //	QS5  A request in a conversation is admitted, bounded, refused and counted like any other.
+//
+// A query that writes is one transaction: it reads at one timestamp, commits, and then responds.
+//
+//	ST1  Nothing is sent before the commit. So a statement that meets another transaction is run
+//	     again without the client, and one that fails has changed nothing.
+//	ST2  A statement reads what was acknowledged before it came, whatever the options say.
+//	ST3  A request with an id is carried out once and gives the same answer each time (txns.Carry).
 package queries

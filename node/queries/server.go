@@ -15,7 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
-	"github.com/codegraphdb/codegraph/node/statements"
+	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
 )
@@ -49,8 +49,8 @@ type Reading struct {
 // Options are what a server is made of.
 type Options struct {
 	Cluster Cluster
-	Writes  statements.Server // its Ask is this server's affair
-	Node    string            // id of this one
+	Txns    *txns.Local // commits queries that write
+	Node    string      // id of this one
 	Logger  *slog.Logger
 	Bounds  admission.Bounds
 	Memory  int64         // that all queries may hold together

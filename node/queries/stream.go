@@ -7,7 +7,6 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/moment"
-	"github.com/codegraphdb/codegraph/node/statements"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
 )
@@ -71,26 +70,6 @@ func (q *question) goBack(ctx context.Context, o *queryv1.ReadOptions, then mome
 	}
 	q.env.Past = true
 	return nil
-}
-
-// write runs a query that writes: each of its attempts makes a view of its own, in the place and
-// with the memory of the question.
-func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
-	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
-	w := q.server.Writes
-	w.Ask = func(ctx context.Context, o *queryv1.ReadOptions) (*statements.Question, error) {
-		attempt := &question{asked: q.asked, server: q.server}
-		if err := attempt.open(ctx, o); err != nil {
-			return nil, err
-		}
-		return &statements.Question{Env: attempt.env, Trailer: attempt.trailer,
-			Close: attempt.reading.Close}, nil
-	}
-	err := w.Execute(ctx, req, params, send)
-	if graph.IsKind(err, graph.KindCanceled) { // else it says what became of the changes
-		return failed(ctx, err)
-	}
-	return err
 }
 
 const opResume = "query.Resume"

@@ -1,33 +1,27 @@
-package statements
+package queries
 
 import (
 	"context"
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
 )
 
-// Server runs queries that write.
-type Server struct {
-	Txns *txns.Local
-	// Ask opens a snapshot with what the options allow.
-	Ask func(ctx context.Context, o *queryv1.ReadOptions) (*Question, error)
+// write runs a query that writes: each of its attempts makes a view of its own, in the place and
+// with the memory of the question.
+func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
+	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
+	err := q.commit(ctx, req, params, send)
+	if graph.IsKind(err, graph.KindCanceled) { // else it says what became of the changes
+		return failed(ctx, err)
+	}
+	return err
 }
 
-// Question is a snapshot under way.
-type Question struct {
-	Env     *query.Env
-	Trailer func(*query.Trailer) *queryv1.Trailer
-	Close   func()
-}
-
-const op = "query.Execute"
-
-// Execute runs a query that writes, and sends its answer when it has committed.
-func (s *Server) Execute(ctx context.Context, req *queryv1.ExecuteRequest,
+// commit runs a query that writes, and sends its answer when it has committed.
+func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
 	id, err := requestID(req)
 	if err != nil {
@@ -35,28 +29,30 @@ func (s *Server) Execute(ctx context.Context, req *queryv1.ExecuteRequest,
 	}
 	var out *query.Written
 	var trailer *queryv1.Trailer
-	commit, err := s.Txns.Carry(ctx, id, func(ctx context.Context, id graph.TxnID,
+	commit, err := q.server.Txns.Carry(ctx, id, func(ctx context.Context, id graph.TxnID,
 		at graph.Timestamp) (*graph.TxnPart, graph.Timestamp, error) {
-		q, err := s.Ask(ctx, options(req.GetOptions(), at))
+		attempt := &question{asked: q.asked, server: q.server}
+		err := attempt.open(ctx, writeOptions(req.GetOptions(), at))
 		if err != nil {
 			return nil, 0, err
 		}
-		defer q.Close()
-		if out, err = q.Env.Write(ctx, id, req.GetQuery(), params); err != nil {
+		defer attempt.reading.Close()
+		if out, err = attempt.env.Write(ctx, id, req.GetQuery(), params); err != nil {
 			return nil, 0, err
 		}
-		trailer = q.Trailer(out.Trailer)
-		return out.Part, q.Env.Snapshot.Timestamp, nil
+		trailer = attempt.trailer(out.Trailer)
+		return out.Part, attempt.env.Snapshot.Timestamp, nil
 	})
 	if err != nil {
 		return wire.Describe(err)
 	}
 	trailer.Token = max(trailer.Token, uint64(commit))
 	trailer.Changes = wire.Changes(&out.Changes)
-	return answer(out, trailer, send)
+	return sendWritten(out, trailer, send)
 }
 
 func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {
+	const op = "query.Execute"
 	if o := req.GetOptions(); o.GetAsOf() != 0 || o.GetAsOfCommit() != "" {
 		return id, graph.Errorf(op, graph.KindInvalid, "the past cannot be changed").
 			WithRemedy("leave out as_of")
@@ -71,13 +67,13 @@ func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {
 	return id, nil
 }
 
-// options are those of a strong read, or of one at a timestamp, with the bounds of the request.
-func options(o *queryv1.ReadOptions, at graph.Timestamp) *queryv1.ReadOptions {
+// writeOptions are those of a strong read, or of one at a timestamp, with the request's limits.
+func writeOptions(o *queryv1.ReadOptions, at graph.Timestamp) *queryv1.ReadOptions {
 	return &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_STRONG, AsOf: uint64(at),
 		MaxRows: o.GetMaxRows(), MaxEdges: o.GetMaxEdges(), MaxMemory: o.GetMaxMemory()}
 }
 
-func answer(out *query.Written, trailer *queryv1.Trailer,
+func sendWritten(out *query.Written, trailer *queryv1.Trailer,
 	send func(*queryv1.ExecuteResponse) error) error {
 	m := &queryv1.ExecuteResponse{Header: &queryv1.Header{Columns: out.Columns}}
 	for _, b := range out.Batches {
