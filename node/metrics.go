@@ -6,8 +6,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-
-	"github.com/codegraphdb/codegraph/node/figures"
 )
 
 // metrics are what the ops port exports. Counters of other packages are read when asked for
@@ -48,7 +46,7 @@ func newMetrics(n *Node) *metrics {
 	m.registry.MustRegister(m.requests, m.writes, m.written, m.forwarded,
 		m.audited, m.drifted, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &nodeCollector{n},
-		figures.Sources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
+		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
 			Drift: n.meta.oracle.Drift, Transactions: n.servers.txns.Counts,
 			Queries: n.servers.queries.Counts, Topology: n.servers.shape.Size})
 	return m

@@ -29,7 +29,7 @@ func fences() []fence {
 		{"go.etcd.io/bbolt", []string{"node", "raftlog", "raftlog/boltcheck"},
 			"only the Raft logs are kept in it"},
 		{"github.com/boltdb/bolt", nil, "bbolt took its place"},
-		{"github.com/prometheus", []string{"node", "node/figures"},
+		{"github.com/prometheus", []string{"node"},
 			"packages return figures, node exports them"},
 		{"github.com/spf13/cobra", []string{"cmd/..."}, "flags belong to the commands"},
 		{"github.com/spf13/pflag", []string{"cmd/..."}, "flags belong to the commands"},

@@ -97,7 +97,6 @@ const layers = `
 3 | graph txn cluster                     < node/oracle
 3 | graph shard cluster                   < node/retention
 3 | graph shard txn api api/... node/wire < node/txns
-3 | raftlog node/transport node/txns node/queries < node/figures
 3 | graph txn                             < node/closed
 3 | graph cluster api/... node/oracle node/closed < node/views
 3 | graph graph/wire api/... query        < node/reads
@@ -119,8 +118,8 @@ const layers = `
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/timing node/host node/datadir node/oracle
     node/txns node/wire node/queries node/group node/integrity node/metagroup node/operators
-    node/retention node/closed node/views node/reads node/figures node/settings node/jobs
-    node/operations node/admission node/shape < node
+    node/retention node/closed node/views node/reads node/settings node/jobs node/operations
+    node/admission node/shape < node
 3 | graph api api/...                     < codegraph
 
 4 | codegraph graph api api/...           < internal/localcluster
