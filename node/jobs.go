@@ -5,7 +5,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/node/jobs"
-	"github.com/codegraphdb/codegraph/node/operations"
 )
 
 // jobs returns what serves JobService.
@@ -14,8 +13,8 @@ func (n *Node) jobs() *jobs.Server {
 }
 
 // operations returns what serves google.longrunning.Operations.
-func (n *Node) operations() *operations.Server {
-	return &operations.Server{State: n.meta.state, Propose: n.proposeMeta, Fresh: n.waitReadIndex,
+func (n *Node) operations() *jobs.Operations {
+	return &jobs.Operations{State: n.meta.state, Propose: n.proposeMeta, Fresh: n.waitReadIndex,
 		Troubles: n.troubles}
 }
 

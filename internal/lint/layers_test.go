@@ -112,14 +112,12 @@ const layers = `
 3 | graph api/... cluster shard node/group < node/integrity
 3 | graph raftlog cluster node/transport node/timing node/group < node/metagroup
 3 | graph cluster api/...                 < node/operators
-3 | graph cluster cluster/jobs api/...    < node/jobs
-3 | graph cluster cluster/jobs api api/... node/jobs node/operators
-    < node/operations
+3 | graph cluster cluster/jobs api/... api node/operators < node/jobs
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/timing node/host node/datadir node/oracle
     node/txns node/wire node/queries node/group node/integrity node/metagroup node/operators
-    node/retention node/closed node/views node/reads node/settings node/jobs node/operations
-    node/admission node/shape < node
+    node/retention node/closed node/views node/reads node/settings node/jobs node/admission
+    node/shape < node
 3 | graph api api/...                     < codegraph
 
 4 | codegraph graph api api/...           < internal/localcluster

@@ -1,4 +1,4 @@
-package operations
+package jobs
 
 import (
 	"cmp"
@@ -14,7 +14,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	jobtable "github.com/codegraphdb/codegraph/cluster/jobs"
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/node/jobs"
 	"github.com/codegraphdb/codegraph/node/operators"
 )
 
@@ -26,7 +25,7 @@ type entry struct {
 
 // find returns the operation of a name.
 func find(s *cluster.Snapshot, name string) (entry, error) {
-	if text, ok := strings.CutPrefix(name, jobs.Prefix); ok {
+	if text, ok := strings.CutPrefix(name, Prefix); ok {
 		id, err := strconv.ParseUint(text, 10, 64)
 		if j := s.Jobs().Job(id); err == nil && j != nil {
 			return entry{job: j}, nil
@@ -60,7 +59,7 @@ func entries(s *cluster.Snapshot) (out []entry) {
 
 func (e entry) name() string {
 	if e.job != nil {
-		return jobs.Name(e.job.ID)
+		return Name(e.job.ID)
 	}
 	return operators.Name(e.operator.ID)
 }
@@ -105,7 +104,7 @@ func (e entry) failure() error {
 // message describes the operation in full; trouble is why an operator's step is not done yet.
 func (e entry) message(trouble string) proto.Message {
 	if e.job != nil {
-		return jobs.Out(e.job)
+		return Out(e.job)
 	}
 	o := operators.Out(e.operator)
 	if !e.done() {

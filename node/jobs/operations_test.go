@@ -1,4 +1,4 @@
-package operations
+package jobs
 
 import (
 	"context"
@@ -22,14 +22,14 @@ import (
 
 // served is a meta group without a log: proposals are applied at once.
 type served struct {
-	*Server
+	*Operations
 	t     *testing.T
 	index uint64
 	now   int64
 }
 
 func newServed(t *testing.T) *served {
-	s := &served{t: t, now: 1, Server: &Server{State: cluster.NewState(),
+	s := &served{t: t, now: 1, Operations: &Operations{State: cluster.NewState(),
 		Fresh: func(context.Context) error { return nil },
 		Troubles: func(context.Context) (map[string]string, error) {
 			return map[string]string{"op": "the node does not answer"}, nil

@@ -1,4 +1,4 @@
-package operations
+package jobs
 
 import (
 	"context"
@@ -26,8 +26,8 @@ const (
 		"metadata.shard_id"
 )
 
-// Server implements google.longrunning.Operations.
-type Server struct {
+// Operations implements google.longrunning.Operations.
+type Operations struct {
 	longrunningpb.UnimplementedOperationsServer
 	// State is that of the meta group.
 	State *cluster.State
@@ -41,7 +41,7 @@ type Server struct {
 
 // snapshot is the state as it is now; without a leader of the meta group, as this node knows it
 // (O1).
-func (s *Server) snapshot(ctx context.Context) *cluster.Snapshot {
+func (s *Operations) snapshot(ctx context.Context) *cluster.Snapshot {
 	ctx, cancel := context.WithTimeout(ctx, freshMost)
 	defer cancel()
 	_ = s.Fresh(ctx)
@@ -49,7 +49,8 @@ func (s *Server) snapshot(ctx context.Context) *cluster.Snapshot {
 }
 
 // describe turns entries into operations, and asks for what keeps operators from going on.
-func (s *Server) describe(ctx context.Context, list []entry) ([]*longrunningpb.Operation, error) {
+func (s *Operations) describe(ctx context.Context,
+	list []entry) ([]*longrunningpb.Operation, error) {
 	var troubles map[string]string
 	var unknown error
 	if slices.ContainsFunc(list, func(e entry) bool { return e.operator != nil && !e.done() }) {
@@ -72,7 +73,7 @@ func (s *Server) describe(ctx context.Context, list []entry) ([]*longrunningpb.O
 }
 
 // ListOperations implements google.longrunning.Operations: oldest first.
-func (s *Server) ListOperations(ctx context.Context, req *longrunningpb.ListOperationsRequest) (
+func (s *Operations) ListOperations(ctx context.Context, req *longrunningpb.ListOperationsRequest) (
 	*longrunningpb.ListOperationsResponse, error) {
 	if req.GetName() != "" && req.GetName() != parent {
 		return nil, graph.Errorf(opList, graph.KindInvalid, "%q has no operations", req.GetName()).
@@ -104,12 +105,12 @@ func (s *Server) ListOperations(ctx context.Context, req *longrunningpb.ListOper
 }
 
 // GetOperation implements google.longrunning.Operations.
-func (s *Server) GetOperation(ctx context.Context, req *longrunningpb.GetOperationRequest) (
+func (s *Operations) GetOperation(ctx context.Context, req *longrunningpb.GetOperationRequest) (
 	*longrunningpb.Operation, error) {
 	return s.get(ctx, s.snapshot(ctx), req.GetName())
 }
 
-func (s *Server) get(ctx context.Context, at *cluster.Snapshot, name string) (
+func (s *Operations) get(ctx context.Context, at *cluster.Snapshot, name string) (
 	*longrunningpb.Operation, error) {
 	e, err := find(at, name)
 	if err != nil {
@@ -124,7 +125,7 @@ func (s *Server) get(ctx context.Context, at *cluster.Snapshot, name string) (
 
 // WaitOperation implements google.longrunning.Operations: it answers as soon as the operation has
 // ended, and otherwise after the time asked for, or sooner (O3).
-func (s *Server) WaitOperation(ctx context.Context, req *longrunningpb.WaitOperationRequest) (
+func (s *Operations) WaitOperation(ctx context.Context, req *longrunningpb.WaitOperationRequest) (
 	*longrunningpb.Operation, error) {
 	name, most := req.GetName(), waitMost
 	if req.GetTimeout() != nil {
@@ -143,7 +144,8 @@ func (s *Server) WaitOperation(ctx context.Context, req *longrunningpb.WaitOpera
 }
 
 // CancelOperation implements google.longrunning.Operations. What has ended is not cancelled.
-func (s *Server) CancelOperation(ctx context.Context, req *longrunningpb.CancelOperationRequest) (
+func (s *Operations) CancelOperation(ctx context.Context,
+	req *longrunningpb.CancelOperationRequest) (
 	*emptypb.Empty, error) {
 	e, err := find(s.snapshot(ctx), req.GetName())
 	if err != nil {
