@@ -25,7 +25,6 @@ import (
 	"github.com/codegraphdb/codegraph/node/queries"
 	"github.com/codegraphdb/codegraph/node/settings"
 	"github.com/codegraphdb/codegraph/node/shape"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/views"
@@ -178,7 +177,7 @@ func (n *Node) listenAll() (err error) {
 func (n *Node) openStorage() (err error) {
 	n.storage.shared = shard.NewShared(n.opts.CacheSize + group.InMemory)
 	opts := raftlog.Options{Logger: n.logger,
-		WriteDeadline: timing.WriteDeadline, OnFatal: n.fatal, OnCorrupt: n.corrupt,
+		WriteDeadline: group.WriteDeadline, OnFatal: n.fatal, OnCorrupt: n.corrupt,
 		RetainBytes: n.snapshotBytes() / 4, SegmentBytes: n.opts.Host.Sizes.Segment}
 	if err := n.dir.KeepLog(cmp.Or(n.opts.RaftLog, datadir.SharedLog)); err != nil {
 		return err

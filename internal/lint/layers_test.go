@@ -90,7 +90,6 @@ const layers = `
 2 | graph api/...                         < api
 
 3 | graph api api/...                     < node/transport
-3 | graph api api/...                     < node/timing
 3 | graph cluster raftlog                 < node/host
 3 | graph cluster node/host node/datadir < node/settings
 3 | graph raftlog                         < node/datadir
@@ -107,17 +106,16 @@ const layers = `
 3 | graph graph/moment graph/statistics query query/ast query/parse query/check api api/...
     node/admission node/wire node/txns < node/queries
 3 | graph raftlog shard/fetch             < node/checkpoints
-3 | graph api api/... shard raftlog cluster node/transport node/timing node/datadir node/checkpoints
+3 | graph api api/... shard raftlog cluster node/transport node/datadir node/checkpoints
     < node/group
 3 | graph api/... cluster shard node/group < node/integrity
-3 | graph raftlog cluster node/transport node/timing node/group < node/metagroup
+3 | graph raftlog cluster node/transport node/group < node/metagroup
 3 | graph cluster api/...                 < node/operators
 3 | graph cluster cluster/jobs api/... api node/operators < node/jobs
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
-    cluster backup api api/... node/transport node/timing node/host node/datadir node/oracle
-    node/txns node/wire node/queries node/group node/integrity node/metagroup node/operators
-    node/retention node/closed node/views node/reads node/settings node/jobs node/admission
-    node/shape < node
+    cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
+    node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
+    node/closed node/views node/reads node/settings node/jobs node/admission node/shape < node
 3 | graph api api/...                     < codegraph
 
 4 | codegraph graph api api/...           < internal/localcluster

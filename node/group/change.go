@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/cluster"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/shard"
 )
 
@@ -37,7 +36,7 @@ func (r *Replica) followMap() {
 		}
 		again = nil
 		if !r.configure() {
-			again = time.After(timing.Data.Heartbeat)
+			again = time.After(DataTimeouts.Heartbeat)
 		}
 	}
 }
@@ -49,7 +48,7 @@ func (r *Replica) configure() bool {
 		return true
 	}
 	next := shard.Descriptor{ID: d.ID, Epoch: d.Epoch, Slots: slotsOf(d)}
-	f := r.raft.Apply(shard.EncodeConfigure(term, next), timing.Data.Heartbeat)
+	f := r.raft.Apply(shard.EncodeConfigure(term, next), DataTimeouts.Heartbeat)
 	return until(r.stop, f) && r.state.Stats().Descriptor.Epoch >= d.Epoch
 }
 
@@ -71,5 +70,5 @@ func (r *Replica) Carry(ctx context.Context,
 
 func (r *Replica) membership() *Membership {
 	return &Membership{Name: cluster.GroupName(r.id), Raft: r.raft, Leading: &r.leading,
-		Trans: r.trans, Silence: timing.Data.Heartbeat, Gave: func() { r.transfers.Add(1) }}
+		Trans: r.trans, Silence: DataTimeouts.Heartbeat, Gave: func() { r.transfers.Add(1) }}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/codegraphdb/codegraph/cluster"
-	"github.com/codegraphdb/codegraph/node/timing"
 )
 
 // deafLog takes no entry: the process ends first.
@@ -18,7 +17,7 @@ func (deafLog) StoreLog(*raft.Log) error { return errors.New("cut off") }
 // A founding that a crash cut between the term and the configuration is done again, and one that
 // is complete is left alone, also when terms have passed.
 func TestFoundAfterACrash(t *testing.T) {
-	conf := timing.Data.Config("a/1", NewLogger(nil))
+	conf := DataTimeouts.Config("a/1", NewLogger(nil))
 	store, snaps := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
 	_, trans := raft.NewInmemTransport("a/1")
 	founders := []cluster.Replica{{Node: "a", Incarnation: 1}, {Node: "b", Incarnation: 1}}

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/codegraphdb/codegraph/node/timing"
 )
 
 // stuckLog is a log whose writes wait once it is armed.
@@ -38,7 +36,7 @@ func (noFSM) Apply(*raft.Log) any { return nil }
 // that is shut down, or when his time is over, ends; a goroutine that stayed would fail the bubble.
 func TestForgottenFuturesEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		conf := timing.Data.Config("a", NewLogger(slog.New(slog.DiscardHandler)))
+		conf := DataTimeouts.Config("a", NewLogger(slog.New(slog.DiscardHandler)))
 		log := &stuckLog{raft.NewInmemStore(), make(chan struct{}), make(chan struct{})}
 		addr, trans := raft.NewInmemTransport("a")
 		snaps := raft.NewInmemSnapshotStore()

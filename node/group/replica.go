@@ -15,7 +15,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/planted"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 	"github.com/codegraphdb/codegraph/raftlog"
 	"github.com/codegraphdb/codegraph/shard"
@@ -192,7 +191,7 @@ func (r *Replica) bootstrap() error {
 	if desc.Epoch != foundingEpoch {
 		return nil
 	}
-	conf := timing.Data.Config(r.local, NewLogger(r.logger))
+	conf := DataTimeouts.Config(r.local, NewLogger(r.logger))
 	if err := Found(conf, r.log, r.snaps, r.trans, desc.Replicas); err != nil {
 		return fmt.Errorf("shard %d: %w", r.id, err)
 	}
@@ -200,7 +199,7 @@ func (r *Replica) bootstrap() error {
 }
 
 func (r *Replica) startRaft(d Deps) error {
-	conf := timing.Data.Config(r.local, NewLogger(r.logger))
+	conf := DataTimeouts.Config(r.local, NewLogger(r.logger))
 	conf.SnapshotThreshold = 1 << 16
 	conf.SnapshotInterval = time.Minute
 	conf.TrailingLogs = 64 // raftlog keeps more, by bytes
@@ -216,9 +215,9 @@ func (r *Replica) startRaft(d Deps) error {
 		return fmt.Errorf("shard %d: raft: %w", r.id, err)
 	}
 	r.pulse = &Pulse{Raft: r.raft, Stop: r.stop, Leading: &r.leading, Trans: r.trans, Fence: r.fence,
-		Heartbeat: timing.Data.Heartbeat, Making: r.files.making.Load}
+		Heartbeat: DataTimeouts.Heartbeat, Making: r.files.making.Load}
 	r.fence.Serve(r.raft)
-	r.trans.Serve(r.raft, timing.Data.News)
+	r.trans.Serve(r.raft, DataTimeouts.News)
 	r.snaps.Serve()
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 )
 
@@ -103,7 +102,7 @@ func successor(r *raft.Raft, t *transport.GroupTransport, term uint64, node stri
 		}
 		has, last := t.Match(s.ID, term), r.LastIndex()
 		switch {
-		case time.Since(t.ConfirmedSince(s.ID, term)) >= 2*timing.Data.Heartbeat:
+		case time.Since(t.ConfirmedSince(s.ID, term)) >= 2*DataTimeouts.Heartbeat:
 			why = graph.Errorf(opTransfer, graph.KindUnavailable, "node %s does not answer", n)
 		case has+nearEnough < last:
 			why = graph.Errorf(opTransfer, graph.KindUnavailable,

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 )
 
@@ -134,7 +133,7 @@ func (p *Pulse) sample(now time.Time) sample {
 		term: p.Raft.CurrentTerm(), commit: p.Raft.CommitIndex(), applied: p.Raft.AppliedIndex(),
 		last: p.Raft.LastIndex()}
 	s.stuck, s.quiet = p.Fence.busy(now)
-	s.trying = v.pending.Load() > 0 || since(v.last.Load()) < timing.WriteDeadline
+	s.trying = v.pending.Load() > 0 || since(v.last.Load()) < WriteDeadline
 	s.unserved, s.mute = since(v.asked.Load()), since(v.probe.Load())
 	if s.leads {
 		s.held, s.starving = p.peers(now, s)
@@ -168,7 +167,7 @@ func (p *Pulse) peers(now time.Time, s sample) (held uint64, starving []string) 
 		}
 		tried := p.Trans.Tried(peer.ID)
 		if !self && !making && p.caughtUp(peer.ID) && has < s.last &&
-			now.Sub(tried) > timing.WriteDeadline {
+			now.Sub(tried) > WriteDeadline {
 			starving = append(starving, string(peer.ID))
 		}
 	}

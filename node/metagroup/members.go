@@ -8,7 +8,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/node/group"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 )
 
@@ -46,7 +45,7 @@ func (g *Group) membership() *group.Membership {
 		return nil
 	}
 	return &group.Membership{Name: cluster.GroupName(cluster.MetaShard), Raft: r.raft,
-		Leading: &r.leading, Trans: r.trans, Silence: timing.Meta.Heartbeat}
+		Leading: &r.leading, Trans: r.trans, Silence: group.MetaTimeouts.Heartbeat}
 }
 
 // Carry does what an operator's step demands of the group, which this node leads; current is as

@@ -12,7 +12,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/group"
-	"github.com/codegraphdb/codegraph/node/timing"
 	"github.com/codegraphdb/codegraph/node/transport"
 	"github.com/codegraphdb/codegraph/raftlog"
 )
@@ -43,7 +42,7 @@ func newReplica(o *Options, incarnation uint64) *replica {
 
 func (o *Options) openLog() (Log, error) {
 	log, err := raftlog.OpenMeta(filepath.Join(o.Dir, logFile), raftlog.Options{Logger: o.Logger,
-		WriteDeadline: timing.WriteDeadline, OnFatal: o.Fatal})
+		WriteDeadline: group.WriteDeadline, OnFatal: o.Fatal})
 	if err != nil {
 		return nil, err // not a nil *MetaLog in an interface
 	}
@@ -70,7 +69,7 @@ func (r *replica) open(founders []string) error {
 		return fmt.Errorf("meta group: snapshots: %w", err)
 	}
 	r.trans = r.opts.Trans.Group(cluster.MetaShard, raft.ServerAddress(r.id()))
-	conf := timing.Meta.Config(r.id(), group.NewLogger(r.opts.Logger))
+	conf := group.MetaTimeouts.Config(r.id(), group.NewLogger(r.opts.Logger))
 	conf.SnapshotThreshold = 4096
 	conf.SnapshotInterval = 30 * time.Second
 	conf.TrailingLogs = 2048
@@ -92,9 +91,9 @@ func (r *replica) open(founders []string) error {
 	}
 	r.pulse = &group.Pulse{Raft: r.raft, Stop: r.stop, Leading: &r.leading, Trans: r.trans,
 		Fence:     fence,
-		Heartbeat: timing.Meta.Heartbeat}
+		Heartbeat: group.MetaTimeouts.Heartbeat}
 	fence.Serve(r.raft)
-	r.trans.Serve(r.raft, timing.Meta.News)
+	r.trans.Serve(r.raft, group.MetaTimeouts.News)
 	return nil
 }
 

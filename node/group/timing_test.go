@@ -1,4 +1,4 @@
-package timing
+package group
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-var kinds = map[string]Timeouts{"data": Data, "meta": Meta}
+var kinds = map[string]Timeouts{"data": DataTimeouts, "meta": MetaTimeouts}
 
 func TestTheLibraryTakesThem(t *testing.T) {
 	for name, to := range kinds {
@@ -22,7 +22,7 @@ func TestTheLibraryTakesThem(t *testing.T) {
 	}
 }
 
-// T1, with the windows of package transport: 50 ms for the heartbeat, 5 ms for the answer.
+// TO1, with the windows of package transport: 50 ms for the heartbeat, 5 ms for the answer.
 func TestBeatsAreCloseEnough(t *testing.T) {
 	const windows = 105 * time.Millisecond
 	for name, to := range kinds {
@@ -33,10 +33,10 @@ func TestBeatsAreCloseEnough(t *testing.T) {
 	}
 }
 
-// T2. Others notice at once that the node is gone, or at the latest by the time-outs, were the
+// TO2. Others notice at once that the node is gone, or at the latest by the time-outs, were the
 // connections to stay open.
 func TestStalledDiskIsLeftInTime(t *testing.T) {
-	if sum := WriteDeadline + 2*Data.Heartbeat; sum > 5*time.Second {
+	if sum := WriteDeadline + 2*DataTimeouts.Heartbeat; sum > 5*time.Second {
 		t.Errorf("a stalled leader is replaced after %v", sum)
 	}
 }

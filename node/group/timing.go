@@ -1,4 +1,4 @@
-package timing
+package group
 
 import (
 	"time"
@@ -8,6 +8,18 @@ import (
 )
 
 // Timeouts are the time-outs of one kind of group.
+//
+// A leader sends a heartbeat every tenth to fifth of the time-out. Package transport sends those of
+// all groups in common frames, which makes them cheap: half as many (a longer HeartbeatTimeout for
+// leaders, through ReloadConfig) cost 6.6 instead of 7.4 % of a core with 64 groups, and the pauses
+// between them would come near the time-outs on a loaded machine.
+//
+// Invariants:
+//
+//	TO1 The longest pause between two heartbeats, a fifth of Heartbeat and the transport's windows,
+//	    is below half of Heartbeat and of Lease: one beat that is late by as much again changes no
+//	    leader.
+//	TO2 A write that does not end is given up before the bar of 5 s for a stalled disk.
 type Timeouts struct {
 	Heartbeat time.Duration // silence of the leader after which a follower campaigns
 	Lease     time.Duration // silence of a quorum after which a leader steps down
@@ -18,11 +30,11 @@ type Timeouts struct {
 }
 
 var (
-	// Data are the time-outs of the shards' groups.
-	Data = Timeouts{Heartbeat: 750 * time.Millisecond, Lease: 750 * time.Millisecond,
+	// DataTimeouts are the time-outs of the shards' groups.
+	DataTimeouts = Timeouts{Heartbeat: 750 * time.Millisecond, Lease: 750 * time.Millisecond,
 		Commit: 200 * time.Millisecond, News: 50 * time.Millisecond}
-	// Meta are those of the meta group.
-	Meta = Timeouts{Heartbeat: 750 * time.Millisecond, Lease: 750 * time.Millisecond,
+	// MetaTimeouts are those of the meta group.
+	MetaTimeouts = Timeouts{Heartbeat: 750 * time.Millisecond, Lease: 750 * time.Millisecond,
 		Commit: 100 * time.Millisecond, News: 2 * time.Millisecond}
 )
 
