@@ -5,8 +5,6 @@ import (
 	"log/slog"
 	"sync"
 	"time"
-
-	"github.com/codegraphdb/codegraph/raftlog/deadline"
 )
 
 // guard holds the rule that a store dies of its first error (R5).
@@ -57,7 +55,7 @@ func (g *guard) run(op string, write func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- write() }()
 	late := make(chan struct{})
-	d := deadline.New(g.within, func() { close(late) })
+	d := newDeadline(g.within, func() { close(late) })
 	d.Start()
 	defer d.Stop()
 	select {

@@ -10,7 +10,6 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/raftlog/boltcheck"
 )
 
 // MetaLog is the log and stable store of the meta group: raft-boltdb, with the rules about votes
@@ -36,7 +35,7 @@ var (
 func OpenMeta(path string, opts Options) (*MetaLog, error) {
 	opts = opts.withDefaults()
 	var store *raftboltdb.BoltStore
-	err := boltcheck.Pages(path, opts.WriteDeadline)
+	err := checkPages(path, opts.WriteDeadline)
 	if err == nil {
 		store, err = raftboltdb.New(raftboltdb.Options{
 			Path: path,

@@ -7,7 +7,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/planted"
-	"github.com/codegraphdb/codegraph/raftlog/deadline"
 )
 
 const (
@@ -43,7 +42,7 @@ func (r *request) finish(err error) {
 // While it syncs, the next round gathers.
 type writer struct {
 	e     *Engine
-	late  *deadline.Deadline // kills the engine when a round takes too long
+	late  *deadline // kills the engine when a round takes too long
 	ended chan struct{}
 	wake  chan struct{} // of capacity 1
 
@@ -66,7 +65,7 @@ type writer struct {
 func newWriter(e *Engine) *writer {
 	w := &writer{e: e, ended: make(chan struct{}), wake: make(chan struct{}, 1)}
 	w.cache.limit = e.opts.CacheBytes
-	w.late = deadline.New(e.within, func() { e.fail("raftlog.write", e.late()) })
+	w.late = newDeadline(e.within, func() { e.fail("raftlog.write", e.late()) })
 	return w
 }
 

@@ -26,7 +26,7 @@ func fences() []fence {
 			"shard and cluster are state machines that know no Raft"},
 		{"github.com/hashicorp/raft-boltdb", []string{"node", "raftlog", "bench"},
 			"the meta group's log"},
-		{"go.etcd.io/bbolt", []string{"node", "raftlog", "raftlog/boltcheck"},
+		{"go.etcd.io/bbolt", []string{"node", "raftlog"},
 			"only the Raft logs are kept in it"},
 		{"github.com/boltdb/bolt", nil, "bbolt took its place"},
 		{"github.com/prometheus", []string{"node"},

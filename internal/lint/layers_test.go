@@ -34,9 +34,7 @@ const layers = `
 1 | graph graph/statistics                < shard/topology
 1 | graph                                 < shard/mvcc
 1 | graph vector shard/disk shard/mvcc    < shard
-1 |                                       < raftlog/deadline
-1 | graph                                 < raftlog/boltcheck
-1 | graph raftlog/deadline raftlog/boltcheck < raftlog
+1 | graph                                 < raftlog
 
 2 |                                       < query/ast
 2 | query/ast                             < query/parse

@@ -1,4 +1,4 @@
-package deadline
+package raftlog
 
 import (
 	"testing"
@@ -9,11 +9,11 @@ import (
 // take its own absence for that of its disk.
 func TestDeadlineCountsSlices(t *testing.T) {
 	fired := 0
-	d := New(slices*time.Hour, func() { fired++ })
+	d := newDeadline(deadlineSlices*time.Hour, func() { fired++ })
 	defer d.Stop()
 	for range 2 {
 		d.Start()
-		for range slices - 1 {
+		for range deadlineSlices - 1 {
 			d.tick()
 		}
 		if fired != 0 {
@@ -26,7 +26,7 @@ func TestDeadlineCountsSlices(t *testing.T) {
 		t.Fatal("fired after it was stopped")
 	}
 	d.Start()
-	for range slices + 1 {
+	for range deadlineSlices + 1 {
 		d.tick()
 	}
 	if fired != 1 {
@@ -38,7 +38,7 @@ func TestDeadlineCountsSlices(t *testing.T) {
 func TestDeadlineFires(t *testing.T) {
 	const after = 32 * time.Millisecond
 	fired := make(chan time.Time, 1)
-	d := New(after, func() { fired <- time.Now() })
+	d := newDeadline(after, func() { fired <- time.Now() })
 	began := time.Now()
 	d.Start()
 	if took := (<-fired).Sub(began); took < after {

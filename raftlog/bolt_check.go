@@ -1,4 +1,4 @@
-package boltcheck
+package raftlog
 
 import (
 	"bytes"
@@ -14,10 +14,13 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// Pages reads every page of a file that is in use, before it is opened for good: bbolt ends the
-// process, from goroutines of its own, when it finds a damaged one. It waits so long for the lock
-// of the file. A file that is not there is in order.
-func Pages(path string, wait time.Duration) (err error) {
+// checkPages reads every page of a file that is in use, before it is opened for good: bbolt ends
+// the process, from goroutines of its own, when it finds a damaged one. It waits so long for the
+// lock of the file. A file that is not there is in order.
+//
+// A file that passes can be opened and read without a panic of bbolt, unless it changes afterwards.
+// Pages have no checksums: flipped bits inside of a value pass.
+func checkPages(path string, wait time.Duration) (err error) {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -29,7 +32,7 @@ func Pages(path string, wait time.Duration) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true)) // a page number may point anywhere
 	defer func() {
 		if damage := recover(); damage != nil {
-			err = graph.Errorf("boltcheck.Pages", graph.KindCorrupt, "raft-boltdb file %s: %v",
+			err = graph.Errorf("checkPages", graph.KindCorrupt, "raft-boltdb file %s: %v",
 				path, damage)
 		}
 	}()
@@ -42,7 +45,7 @@ func Pages(path string, wait time.Duration) (err error) {
 		var last []byte
 		return b.ForEach(func(k, v []byte) error {
 			if last != nil && bytes.Compare(last, k) >= 0 {
-				return graph.Errorf("boltcheck.Pages", graph.KindCorrupt,
+				return graph.Errorf("checkPages", graph.KindCorrupt,
 					"raft-boltdb file %s: keys of %q are out of order", path, name)
 			}
 			last = k
