@@ -35,7 +35,8 @@ func fences() []fence {
 		{"github.com/spf13/pflag", []string{"cmd/..."}, "flags belong to the commands"},
 		{"github.com/reeflective/readline", []string{"cmd/cgctl/shell"}, "only the shell reads lines"},
 		{"github.com/anishathalye/porcupine", []string{"chaos/check"}, "one checker among others"},
-		{"github.com/cucumber", []string{"query/tck"}, "only the test kit is written in Gherkin"},
+		{"github.com/cucumber", []string{"query/querytest/tck"},
+			"only the test kit is written in Gherkin"},
 		{"github.com/minio/minio-go", []string{"backup"}, "backup declares Blob, S3 is one of them"},
 		{"C", []string{"ingest/..."}, "cgo stays in ingest, beside tree-sitter"},
 	}

@@ -49,14 +49,14 @@ const layers = `
 2 | graph graph/camel graph/moment graph/statistics query/ast query/parse query/check query/value
     query/draft query/plan
     query/read query/fragment query/exec < query
-2 | graph query/value                     < query/tck
-2 |                                       < query/random
-2 | graph query/ast query/parse query/check query/value query/tck < query/reference
-2 | graph graph/statistics query query/parse query/check query/value query/memory query/tck
-    query/reference
-    < query/graded
+2 | graph query/value                     < query/querytest/tck
+2 |                                       < query/querytest/random
+2 | graph query/ast query/parse query/check query/value query/querytest/tck
+    < query/querytest/reference
+2 | graph graph/statistics query query/parse query/check query/value query/querytest/memory
+    query/querytest/tck query/querytest/reference < query/querytest/graded
 2 | graph                                 < query/draft
-2 | graph                                 < query/memory
+2 | graph                                 < query/querytest/memory
 2 | graph                                 < txn
 2 | graph                                 < cluster/jobs
 2 | graph cluster/jobs                    < cluster
@@ -150,8 +150,8 @@ const layers = `
 5 |                                       < internal/lint
 5 |                                       < internal/notices
 5 | graph                                 < internal/schemadoc
-5 | graph query/tck query/reference query/graded query/value api/... codegraph node/wire
-    internal/localcluster < internal/tck
+5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
+    codegraph node/wire internal/localcluster < internal/tck
 5 |                                       < internal/stdapi
 `
 
@@ -160,9 +160,9 @@ const layers = `
 const testLayers = `
 1 | txn shard/topology                    < shard
 2 | ingest/golang                         < ingest/scip
-2 | query/random                          < query/reference
-2 | query/random                          < query/graded
-2 | query/memory query/reference query/value < query/draft
+2 | query/querytest/random                < query/querytest/reference
+2 | query/querytest/random                < query/querytest/graded
+2 | query/querytest/memory query/querytest/reference query/value < query/draft
 3 | internal/localcluster internal/testcluster ingest < codegraph
 3 | codegraph                             < node
 4 | ingest                                < internal/localcluster

@@ -15,7 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/localcluster"
 	"github.com/codegraphdb/codegraph/node/wire"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 )
 
 // remote is a cluster of real processes, asked through gRPC.

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/codegraphdb/codegraph/query/graded"
-	"github.com/codegraphdb/codegraph/query/reference"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/graded"
+	"github.com/codegraphdb/codegraph/query/querytest/reference"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 )
 
 // bars are the shares that must pass, in percent. What a tier without one reaches is printed.

@@ -9,7 +9,7 @@ import (
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// valueOf returns what a client got as the value that query/tck compares.
+// valueOf returns what a client got as the value that querytest/tck compares.
 func valueOf(v *queryv1.Value) (any, error) {
 	switch k := v.GetKind().(type) {
 	case nil, *queryv1.Value_NullValue:

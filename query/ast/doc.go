@@ -1,5 +1,5 @@
 // Package ast is the syntax tree of a Cypher query. It has no behaviour: query/parse makes trees
-// and prints them, query/check judges them, query/plan and query/reference run them.
+// and prints them, query/check judges them, query/plan and querytest/reference run them.
 //
 //	Statement            parts joined by UNION; also the body of a subquery
 //	  Part               clauses

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/memory"
-	"github.com/codegraphdb/codegraph/query/reference"
+	"github.com/codegraphdb/codegraph/query/querytest/memory"
+	"github.com/codegraphdb/codegraph/query/querytest/reference"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 

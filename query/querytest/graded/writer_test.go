@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/random"
-	"github.com/codegraphdb/codegraph/query/reference"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/random"
+	"github.com/codegraphdb/codegraph/query/querytest/reference"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 )
 
 // all reads a whole graph without identities.

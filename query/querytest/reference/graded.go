@@ -8,11 +8,11 @@ import (
 
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/parse"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// Graded is a Graph that query/tck can grade.
+// Graded is a Graph that querytest/tck can grade.
 type Graded struct {
 	graph Graph
 	in    Input

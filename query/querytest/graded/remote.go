@@ -7,7 +7,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query"
-	"github.com/codegraphdb/codegraph/query/memory"
+	"github.com/codegraphdb/codegraph/query/querytest/memory"
 )
 
 // spread is a graph of which some shards are on other nodes: fragments for them go through their

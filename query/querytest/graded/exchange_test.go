@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/random"
+	"github.com/codegraphdb/codegraph/query/querytest/random"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 

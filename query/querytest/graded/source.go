@@ -3,11 +3,11 @@ package graded
 import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/statistics"
-	"github.com/codegraphdb/codegraph/query/memory"
+	"github.com/codegraphdb/codegraph/query/querytest/memory"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// seen is a graph of query/reference as the engine sees it.
+// seen is a graph of querytest/reference as the engine sees it.
 type seen struct {
 	*memory.Graph
 	back    map[graph.VertexID]*value.Vertex

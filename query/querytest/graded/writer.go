@@ -8,14 +8,14 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query"
-	"github.com/codegraphdb/codegraph/query/memory"
-	"github.com/codegraphdb/codegraph/query/reference"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/memory"
+	"github.com/codegraphdb/codegraph/query/querytest/reference"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// Writer is the engine with nothing of query/reference: it also runs the queries that write, and
-// commits them to a graph in memory.
+// Writer is the engine with nothing of querytest/reference: it also runs the queries that write,
+// and commits them to a graph in memory.
 type Writer struct {
 	Engine
 	graph     *memory.Graph

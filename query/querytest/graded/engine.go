@@ -8,13 +8,13 @@ import (
 	"github.com/codegraphdb/codegraph/query"
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/parse"
-	"github.com/codegraphdb/codegraph/query/reference"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/reference"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// Engine is the engine as a database that query/tck can grade. Queries that write run on
-// query/reference.
+// Engine is the engine as a database that querytest/tck can grade. Queries that write run on
+// querytest/reference.
 type Engine struct {
 	Shards int  // 0 stands for 1
 	Remote int  // so many of them are on other nodes
@@ -112,7 +112,7 @@ func (e *Engine) procedure(name string) *query.Procedure {
 	}}
 }
 
-// result is an answer in the values that query/tck compares.
+// result is an answer in the values that querytest/tck compares.
 type result struct {
 	tck.Result
 	source *seen

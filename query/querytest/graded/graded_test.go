@@ -6,15 +6,15 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/random"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/random"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // The features of our own hold for the engine, on one shard and on several, with and without what
 // makes it fast.
 func TestFeatures(t *testing.T) {
-	all, err := tck.Load("../features")
+	all, err := tck.Load("../../features")
 	if err != nil {
 		t.Fatal(err)
 	}

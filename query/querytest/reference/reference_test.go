@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/query/check"
-	"github.com/codegraphdb/codegraph/query/random"
-	"github.com/codegraphdb/codegraph/query/tck"
+	"github.com/codegraphdb/codegraph/query/querytest/random"
+	"github.com/codegraphdb/codegraph/query/querytest/tck"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // The features of our own hold for the reference evaluator as for every engine.
 func TestFeatures(t *testing.T) {
-	all, err := tck.Load("../features")
+	all, err := tck.Load("../../features")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
-// Package graded lets query/tck grade the engine: the graph of a scenario is made by
-// query/reference and offered to the engine as a source in memory, which answers as a cluster of
-// several shards would.
+// Package graded lets querytest/tck grade the engine: the graph of a scenario is made by
+// querytest/reference and offered to the engine as a source in memory, which answers as a cluster
+// of several shards would.
 //
 // Invariants:
 //
