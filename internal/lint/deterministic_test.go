@@ -9,7 +9,8 @@ import (
 // deterministicDirs must give the same output for the same input on every replica: Apply, query
 // plans and the model itself. The state machine of the meta group is cluster/state*.go.
 func deterministicDirs() []string {
-	return []string{"graph", "shard", "txn", "cluster/jobs", "query/ast", "query/parse",
+	return []string{"graph", "graph/camel", "graph/wire", "shard", "shard/mvcc", "txn",
+		"cluster/jobs", "query/ast", "query/parse",
 		"query/check", "query/plan", "query/value", "query/temporal"}
 }
 
