@@ -27,7 +27,11 @@ const layers = `
 0 | graph graph/wire                      < graph/statistics
 0 |                                       < vector/kernel
 0 | vector/kernel                         < vector
-0 |                                       < embed
+0 |                                       < fulltext/token
+0 | fulltext/token                        < fulltext
+1 | fulltext/token                        < embed/static
+1 |                                       < embed/model2vec
+1 | graph embed/static embed/model2vec    < embed
 
 1 | graph                                 < shard/disk
 1 | graph                                 < shard/fetch
@@ -55,6 +59,7 @@ const layers = `
     < query/querytest/reference
 2 | graph graph/statistics query query/parse query/check query/value query/querytest/memory
     query/querytest/tck query/querytest/reference < query/querytest/graded
+2 | graph embed fulltext fulltext/token   < query/search
 2 | graph                                 < query/draft
 2 | graph                                 < query/querytest/memory
 2 | graph                                 < txn
@@ -119,6 +124,8 @@ const layers = `
 4 | codegraph graph api api/...           < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
 4 | graph ingest ingest/lang              < bench/resolve
+4 | graph embed ingest                    < bench/searcheval/corpus
+4 | graph embed fulltext vector query/search bench/searcheval/corpus < bench/searcheval
 4 |                                       < bench/drive
 4 |                                       < bench/peers
 4 | codegraph api/... bench/drive bench/peers < bench/callgraph
@@ -149,6 +156,7 @@ const layers = `
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint
 5 |                                       < internal/notices
+5 | embed/static fulltext/token bench/searcheval/corpus < embed/train
 5 | graph                                 < internal/schemadoc
 5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
     codegraph node/wire internal/localcluster < internal/tck
@@ -162,6 +170,7 @@ const testLayers = `
 2 | ingest/golang                         < ingest/scip
 2 | query/querytest/random                < query/querytest/reference
 2 | query/querytest/random                < query/querytest/graded
+2 | graph embed fulltext fulltext/token   < query/search
 2 | query/querytest/memory query/querytest/reference query/value < query/draft
 3 | internal/localcluster internal/testcluster ingest < codegraph
 3 | codegraph                             < node

@@ -1,0 +1,2 @@
+// Package search ranks symbols by text, vector similarity and name.
+package search
