@@ -44,6 +44,14 @@ test-full: ## test the languages that only the tag full has (compiles four more 
 	go test -tags full ./ingest/tables
 	go test -tags full -run 'Golden|Language' ./ingest
 
+.PHONY: test-simd
+test-simd: ## test the vector kernels of this CPU, without assembly, and on arm64 under qemu-user
+	@scripts/test-simd.sh
+
+.PHONY: test-simd-bochs
+test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes minutes)
+	@scripts/test-avx512.sh
+
 .PHONY: race
 race: ## race detector over the packages without cgo
 	scripts/race.sh
