@@ -275,7 +275,7 @@ func ended(ctx context.Context, op string, err, last *Error) error {
 	}
 	kind, what := graph.KindCanceled, "canceled"
 	if ctx.Err() == context.DeadlineExceeded {
-		kind, what = graph.KindDeadline, "no answer in time"
+		kind, what = graph.KindDeadline, "the request timed out"
 	}
 	cause := context.Cause(ctx)
 	if last != nil {

@@ -82,10 +82,10 @@ func explainTransport(e *graph.Error, addr, msg string) {
 		strings.Contains(msg, "certificate"):
 		e.Kind = graph.KindUnauthorized
 		e.Msg = addr + ": " + strings.TrimPrefix(msg, "transport: ")
-		e.Remedy = "the node is of another cluster, or it speaks no TLS: check the address and the CA"
+		e.Remedy = "the node belongs to another cluster or does not use TLS: check the address and the CA"
 	case strings.Contains(msg, "error reading server preface"):
 		e.Msg = addr + " closed the connection"
-		e.Remedy = "if the cluster has certificates, name its CA"
+		e.Remedy = "if the cluster uses TLS, specify its CA (cgctl --tls-ca)"
 	case strings.Contains(msg, "connection refused"):
 		e.Msg = "no node listens at " + addr
 	default:

@@ -150,7 +150,7 @@ func (g *gatherer[Q, A]) send(batch []*gathered[Q, A], patience time.Duration) {
 		}
 	})
 	if err == nil || errors.Is(err, io.EOF) {
-		err = graph.Errorf("gather", graph.KindUnavailable, "the node did not say what became of it")
+		err = graph.Errorf("gather", graph.KindUnavailable, "the node did not report the outcome")
 	}
 	var none A
 	for _, w := range batch {
@@ -165,7 +165,7 @@ func statusError(b []byte) error {
 	}
 	s := status.New(codes.Unknown, "").Proto()
 	if err := proto.Unmarshal(b, s); err != nil {
-		return status.Error(codes.Internal, "the answer is malformed: "+err.Error())
+		return status.Error(codes.Internal, "malformed response: "+err.Error())
 	}
 	return status.FromProto(s).Err()
 }

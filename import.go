@@ -222,7 +222,7 @@ func (im *Import) renew() {
 				return err
 			})
 		if err != nil && im.ctx.Err() == nil {
-			im.fail(graph.Errorf("Renew", graph.KindConflict, "the lock of repository %s is lost: %w",
+			im.fail(graph.Errorf("Renew", graph.KindConflict, "lost the lock on repository %s: %w",
 				im.opts.Repo, err).WithReason(graph.ReasonEnded).WithRemedy("ingest again"))
 			return
 		}
@@ -266,7 +266,7 @@ func (im *Import) undecided(err error) error {
 		graph.KindUnknown, graph.KindOther:
 		return graph.Errorf("Commit", graph.KindUnknown, "it is not known whether revision %s of "+
 			"repository %s was committed: %w", im.opts.Revision, im.opts.Repo, err).
-			WithRemedy("`cgctl repo show` tells; to ingest it again does no harm")
+			WithRemedy("check with `cgctl repo show`; it is safe to ingest again")
 	}
 	return err
 }

@@ -257,7 +257,7 @@ func TestImportFailures(t *testing.T) {
 	}{
 		{"stale epoch", func(f *fakeCluster) { f.stale = true }, graph.KindStaleEpoch, "shard 1 changed"},
 		{"lease lost", func(f *fakeCluster) { f.renew = lost; f.block = make(chan struct{}) },
-			graph.KindConflict, "the lock of repository r is lost"},
+			graph.KindConflict, "lost the lock on repository r"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

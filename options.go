@@ -99,7 +99,7 @@ func (o *Options) credentials() (credentials.TransportCredentials, error) {
 	}
 	pem, err := os.ReadFile(o.TLSCA)
 	if err != nil {
-		return nil, graph.Errorf("Dial", graph.KindInvalid, "certificates of the cluster: %w", err)
+		return nil, graph.Errorf("Dial", graph.KindInvalid, "cluster CA certificate: %w", err)
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(pem) {

@@ -111,7 +111,7 @@ func (r *Rows) begin(ctx context.Context, conn grpc.ClientConnInterface,
 }
 
 func cutOff() error {
-	return graph.Errorf("Execute", graph.KindUnavailable, "the answer ended without a trailer")
+	return graph.Errorf("Execute", graph.KindUnavailable, "the result ended without a trailer")
 }
 
 func (r *Rows) receive() error {

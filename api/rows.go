@@ -15,8 +15,8 @@ func CountRows(batch *queryv1.Rows, width int) (n int, err error) {
 	}
 	if !fits {
 		return 0, graph.Errorf("api.Rows", graph.KindCorrupt,
-			"a batch of the answer is not %d columns of one length", width).
-			WithRemedy("use a client of the nodes' version")
+			"malformed result batch: expected %d columns of equal length", width).
+			WithRemedy("use a client that matches the server version")
 	}
 	return n, nil
 }

@@ -110,7 +110,7 @@ func Decide(v BootstrapView) Action {
 			Reason: fmt.Sprintf("cluster %q exists (%s)", v.Self.Name, clusters[0])}
 	case v.Self.Expect <= 0:
 		return wait("no node of a cluster named %q has been found; check --join, or set "+
-			"--bootstrap-expect on the nodes that are to found it", v.Self.Name)
+			"--bootstrap-expect on the initial nodes", v.Self.Name)
 	}
 	return v.asUnfounded(peers)
 }
@@ -157,7 +157,7 @@ func (v *BootstrapView) asPledged(peers []Peer) Action {
 			"directory to join it", alreadyPledged(pledge), clusters[0])
 	}
 	if pledge.Founder() != v.Self.ID {
-		return wait("%s; waiting for its founder %s to hear from all of them",
+		return wait("%s; waiting for bootstrap node %s to hear from all of them",
 			alreadyPledged(pledge), pledge.Founder())
 	}
 	var missing []Member
@@ -205,14 +205,14 @@ func (v *BootstrapView) asUnfounded(peers []Peer) Action {
 	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	switch {
 	case len(members) > v.Self.Expect:
-		return refuse("found %d nodes without a cluster (%s), but --bootstrap-expect is %d; stop "+
-			"the ones that are too many, or set it to %d everywhere", len(members), idsOf(members),
+		return refuse("found %d nodes without a cluster (%s), but --bootstrap-expect is %d; stop the "+
+			"extra nodes, or set it to %d everywhere", len(members), idsOf(members),
 			v.Self.Expect, len(members))
 	case len(members) < v.Self.Expect:
-		return wait("found %d of the %d nodes that are to found cluster %q: %s", len(members),
+		return wait("found %d of the %d nodes needed to bootstrap cluster %q: %s", len(members),
 			v.Self.Expect, v.Self.Name, idsOf(members))
 	case members[0].ID != v.Self.ID:
-		return wait("all %d nodes are here; waiting for %s to found cluster %q", len(members),
+		return wait("all %d nodes are here; waiting for %s to bootstrap cluster %q", len(members),
 			members[0].ID, v.Self.Name)
 	}
 	p := &Pledge{ClusterID: v.NewClusterID, Name: v.Self.Name, Members: members}
@@ -310,7 +310,7 @@ func idsOf(members []Member) string {
 }
 
 func alreadyPledged(p *Pledge) string {
-	return fmt.Sprintf("pledged to found cluster %s (%q) with nodes %s", p.ClusterID, p.Name,
+	return fmt.Sprintf("pledged to bootstrap cluster %s (%q) with nodes %s", p.ClusterID, p.Name,
 		strings.Join(p.IDs(), ", "))
 }
 

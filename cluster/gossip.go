@@ -87,7 +87,7 @@ func OpenGossip(opts GossipOptions) (*Gossip, error) {
 	}
 	if g.list, err = memberlist.Create(conf); err != nil {
 		return nil, graph.Errorf(opGossip, graph.KindUnavailable, "gossip on %s: %w", opts.Listen,
-			err).WithRemedy("see whether the port is free; set --listen-gossip or --advertise-host")
+			err).WithRemedy("check that the port is free; set --listen-gossip or --advertise-host")
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	g.stop = stop

@@ -46,8 +46,8 @@ func (m *Meta) validate() error {
 func (m *Meta) encode() ([]byte, error) {
 	b, err := json.Marshal(metaFrame{metaFormat, *m})
 	if err == nil && len(b) > memberlist.MetaMaxSize {
-		return nil, graph.Errorf(opGossip, graph.KindLimit, "what this node tells of itself has %d "+
-			"bytes (limit %d)", len(b), memberlist.MetaMaxSize).
+		return nil, graph.Errorf(opGossip, graph.KindLimit,
+			"this node's gossip metadata has %d bytes (limit %d)", len(b), memberlist.MetaMaxSize).
 			WithRemedy("use shorter addresses or a shorter cluster name")
 	}
 	return b, err
@@ -71,12 +71,13 @@ func decodeMeta(b []byte) (Meta, error) {
 // accepts tells why a node with other metadata is not of this node's cluster; nil if it may be.
 func (m *Meta) accepts(other *Meta) error {
 	if other.ClusterName != m.ClusterName {
-		return graph.Errorf(opGossip, graph.KindConflict, "it is of cluster %q, this node of %q",
+		return graph.Errorf(opGossip, graph.KindConflict, "it belongs to cluster %q, this node to %q",
 			other.ClusterName, m.ClusterName)
 	}
 	if m.ClusterID != "" && other.ClusterID != "" && other.ClusterID != m.ClusterID {
-		return graph.Errorf(opGossip, graph.KindConflict, "it is of another cluster named %q: %s, "+
-			"not %s", m.ClusterName, other.ClusterID, m.ClusterID)
+		return graph.Errorf(opGossip, graph.KindConflict,
+			"it belongs to another cluster named %q: %s, not %s",
+			m.ClusterName, other.ClusterID, m.ClusterID)
 	}
 	return nil
 }

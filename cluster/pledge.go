@@ -90,7 +90,7 @@ func LoadPledge(dir string) (*Pledge, error) {
 	}
 	if err != nil {
 		return nil, graph.Errorf(op, graph.KindCorrupt, "pledge %s: %w", path, err).WithRemedy(
-			"restore the file; if no member of that cluster was ever founded, empty their data " +
+			"restore the file; if that cluster never finished bootstrapping, empty its nodes' data " +
 				"directories and start again")
 	}
 	return &p, nil

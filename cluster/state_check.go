@@ -30,7 +30,7 @@ func checkText(what, s string, limit int) error {
 		return invalid("%s has %d bytes (limit %d)", what, len(s), limit)
 	}
 	if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) {
-		return invalid("%s %q has characters that are not text", what, s)
+		return invalid("%s %q contains non-printable characters", what, s)
 	}
 	return nil
 }
@@ -38,7 +38,7 @@ func checkText(what, s string, limit int) error {
 // checkName is checkText for what must not be empty or padded.
 func checkName(what, s string, limit int) error {
 	if s == "" || strings.TrimSpace(s) != s {
-		return invalid("%s %q is empty or has space around it", what, s)
+		return invalid("%s %q is empty or has surrounding spaces", what, s)
 	}
 	return checkText(what, s, limit)
 }

@@ -9,7 +9,7 @@ import (
 // mustBeFounded refuses commands that need a cluster.
 func (d *data) mustBeFounded() error {
 	if d.clusterID == "" {
-		return graph.Errorf(opApply, graph.KindUnavailable, "the cluster has not been founded")
+		return graph.Errorf(opApply, graph.KindUnavailable, "the cluster has not been bootstrapped")
 	}
 	return nil
 }
@@ -19,7 +19,7 @@ func (c *Init) apply(d *data) (any, error) {
 		return InitResult{d.shards}, nil
 	}
 	if d.clusterID != "" {
-		return nil, conflict("cluster %q is already founded with id %s, not %s", d.name, d.clusterID,
+		return nil, conflict("cluster %q is already bootstrapped with id %s, not %s", d.name, d.clusterID,
 			c.ClusterID)
 	}
 	m, err := Plan(c.Nodes, c.Shards, c.ReplicationFactor)

@@ -55,8 +55,8 @@ func (c *EnrolMeta) apply(d *data) (any, error) {
 		return EnrolResult{old}, nil
 	}
 	if o := d.busyWith(c.Node, MetaShard); o != nil {
-		return nil, conflict("%s is under way, at step %q", o.what(), o.Step).
-			WithRemedy("wait until it has ended, or cancel it")
+		return nil, conflict("%s is in progress, at step %q", o.what(), o.Step).
+			WithRemedy("wait for it to finish, or cancel it")
 	}
 	if slices.Contains(d.meta.Replicas, old) {
 		return nil, conflict("the voter %s of the meta group has lost its log", old.ServerID()).
@@ -94,7 +94,7 @@ func (c *ForgetNode) apply(d *data) (any, error) {
 		return nil, notFound("node %q is not registered", c.ID)
 	}
 	if votes {
-		return nil, conflict("node %s has a vote in the meta group", c.ID).
+		return nil, conflict("node %s is a voter of the meta group", c.ID).
 			WithRemedy("cgctl shard replica replace meta <new node> --from %s", c.ID)
 	}
 	if err := d.mustBeBare(c.ID); err != nil {
@@ -131,8 +131,8 @@ func (d *data) mustBeBare(node string) error {
 	}
 	for _, o := range d.operators.Open {
 		if o.Node == node || o.From == node {
-			return conflict("%s, which concerns node %s, is under way", o.what(), node).
-				WithRemedy("wait until it has ended, or cancel it")
+			return conflict("%s, which involves node %s, is in progress", o.what(), node).
+				WithRemedy("wait for it to finish, or cancel it")
 		}
 	}
 	return nil

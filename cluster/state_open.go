@@ -25,7 +25,7 @@ func (c *OpenImport) apply(d *data) (any, error) {
 	}
 	if len(d.imports) >= maxImports {
 		return nil, graph.Errorf(opApply, graph.KindLimit, "%d imports are open (limit %d)",
-			len(d.imports), maxImports).WithRemedy("wait until some have ended")
+			len(d.imports), maxImports).WithRemedy("wait for some to finish")
 	}
 	repo := Repository{Name: c.RepoName}
 	if exists {
@@ -63,7 +63,7 @@ func (c *OpenImport) again(d *data, i int) (any, error) {
 		since := time.UnixMilli(im.OpenedMillis).UTC().Format(time.RFC3339)
 		return nil, conflict("repository %q is being imported by %s since %s", c.RepoName,
 			im.holder(), since).WithReason(graph.ReasonLocked).
-			WithRemedy("wait until that import ends; the lock of one that died is released after 10 s")
+			WithRemedy("wait for that import to finish; a crashed import releases its lock after 10 s")
 	}
 	if im.Revision != c.Revision || im.Delete != c.Delete {
 		return nil, conflict("request %s opened an import of revision %q of %q, not of %q",
@@ -85,7 +85,7 @@ func (c *OpenImport) asExpected(r *Repository) error {
 	if now := r.Current(); c.Expect != nil && *c.Expect != now.Commit {
 		return conflict("the last revision of repository %q is %q of %s, not that of %s", c.RepoName,
 			now.Revision, now.Commit, *c.Expect).WithReason(graph.ReasonChanged).
-			WithRemedy("look at it again")
+			WithRemedy("read the current revision and retry")
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func (c *OpenImport) sameRepository(r *Repository) error {
 	}
 	return conflict("the name %q belongs to a repository that shares no package and no recent "+
 		"commit with this one", c.RepoName).
-		WithRemedy("give this one another name with --name, or --replace what is stored")
+		WithRemedy("choose another --name, or use --replace to overwrite the stored repository")
 }
 
 // notOlder refuses a commit from which the current one descends: what a repository is moves forward
@@ -116,8 +116,8 @@ func (c *OpenImport) notOlder(r *Repository) error {
 		return nil
 	}
 	return conflict("commit %s of repository %q is older than %s, which is ingested", c.Commits[0],
-		c.RepoName, r.Commits[0]).WithRemedy("ingest history oldest first; to go back to this " +
-		"commit on purpose: --make-current")
+		c.RepoName, r.Commits[0]).WithRemedy(
+		"ingest history oldest first, or use --make-current to go back to this commit")
 }
 
 // resolved looks up what the import is resolved against: the last commit of each revision. One that
@@ -127,7 +127,7 @@ func (c *OpenImport) resolved(d *data) ([]Input, error) {
 	for _, ref := range c.Inputs {
 		r := d.repos[d.names[ref.Repo]]
 		if r == nil || r.Name == c.RepoName {
-			return nil, notFound("input %q is no other repository", ref.Repo)
+			return nil, notFound("input %q does not name another repository", ref.Repo)
 		}
 		i := len(r.Revisions) - 1
 		for i >= 0 && r.Revisions[i].Revision != ref.Revision {
@@ -221,7 +221,7 @@ func (d *data) current(id graph.Timestamp, attempt uint32) (int, error) {
 		return 0, conflict("import was aborted: %s", e.Reason).WithRemedy("start it again")
 	}
 	if now := d.imports[i].Attempt; now != attempt {
-		return 0, conflict("import %s is at attempt %d, not %d: somebody else has taken it over",
+		return 0, conflict("import %s is at attempt %d, not %d: another client has taken it over",
 			id, now, attempt)
 	}
 	return i, nil

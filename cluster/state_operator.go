@@ -172,8 +172,8 @@ func (c *StartOperator) apply(d *data) (any, error) {
 	}
 	for _, o := range d.operators.Open {
 		if o.Shard == c.Shard {
-			return nil, conflict("%s is under way, at step %q", o.what(), o.Step).
-				WithRemedy("wait until it has ended, or cancel it")
+			return nil, conflict("%s is in progress, at step %q", o.what(), o.Step).
+				WithRemedy("wait for it to finish, or cancel it")
 		}
 	}
 	desc := d.descriptor(c.Shard)
@@ -323,7 +323,7 @@ func (c *CancelOperator) apply(d *data) (any, error) {
 	case o.Step == StepRemove:
 		return nil, conflict("%s is removing the replica on node %q, which may be gone by now: it "+
 			"cannot be cancelled", o.what(), o.From).
-			WithRemedy("let it end, then give node %q a replica: cgctl shard replica add", o.From)
+			WithRemedy("let it finish, then add a replica on node %q: cgctl shard replica add", o.From)
 	case o.Step == StepCheck:
 		next.Step = StepDone
 	default:

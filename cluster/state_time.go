@@ -156,7 +156,7 @@ func (c *AddPin) apply(d *data) (any, error) {
 	switch {
 	case found && t.Pins[i].At != c.At:
 		return nil, conflict("pin %q is at %s, not at %s", c.Name, t.Pins[i].At, c.At).
-			WithRemedy("remove it first, or take another name")
+			WithRemedy("remove it first, or choose another name")
 	case found:
 		t.Pins = slices.Clone(t.Pins)
 		t.Pins[i].ExpiresMillis = c.ExpiresMillis

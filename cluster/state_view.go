@@ -199,15 +199,16 @@ func (s *Snapshot) view(at graph.Timestamp) (*ViewInfo, error) {
 	case at.IsImport():
 		return nil, graph.Errorf(opView, graph.KindInvalid, "%s is an import id, not a timestamp", at)
 	case at < s.d.time.Safepoint && !s.d.time.pinned(at):
-		return nil, graph.Errorf(opView, graph.KindNotFound, "versions before %s are collected, and "+
-			"%s is not pinned", s.d.time.Safepoint, at).WithRemedy("ask at a timestamp from then on")
+		return nil, graph.Errorf(opView, graph.KindNotFound,
+			"versions before %s were garbage collected, and %s is not pinned",
+			s.d.time.Safepoint, at).WithRemedy("query at that timestamp or later")
 	case at < s.d.horizon:
 		return nil, graph.Errorf(opView, graph.KindNotFound, "repositories deleted before %s are no "+
-			"longer known", s.d.horizon).WithRemedy("ask at a timestamp from then on")
+			"longer known", s.d.horizon).WithRemedy("query at that timestamp or later")
 	}
 	if r := s.d.unknownAt(at); r != nil {
 		return nil, graph.Errorf(opView, graph.KindNotFound, "the revision of repository %q at %s is "+
-			"no longer known", r.Name, at).WithRemedy("ask at a timestamp after %s", r.Horizon)
+			"no longer known", r.Name, at).WithRemedy("query at a timestamp after %s", r.Horizon)
 	}
 	return s.makeView(at), nil
 }

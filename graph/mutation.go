@@ -183,7 +183,7 @@ func (m *Mutation) owned() error {
 	on := &m.On
 	refuse := func(what string) error {
 		return Errorf("graph.Validate", KindConflict, "%s comes from ingest: %s", on, what).
-			WithReason(ReasonOwnedByIngest).WithRemedy("SET lays properties over it")
+			WithReason(ReasonOwnedByIngest).WithRemedy("use SET to override its properties")
 	}
 	switch {
 	case on.IsEdge() && m.Kind == MutateCreate && on.ID == (EdgeID{}):
@@ -191,7 +191,7 @@ func (m *Mutation) owned() error {
 	case on.IsEdge() && on.ID == (EdgeID{}) && m.Kind != MutateSet:
 		return refuse("only an import deletes it")
 	case on.IsEdge() && on.ID == (EdgeID{}) && !ingestType(on.Type):
-		return Errorf("graph.Validate", KindNotFound, "%s: ingest gives no such edges", on)
+		return Errorf("graph.Validate", KindNotFound, "%s: ingest creates no such edges", on)
 	case on.IsEdge() || on.Vertex.Made():
 		return nil
 	case m.Kind != MutateSet:
@@ -231,7 +231,7 @@ func (x *Element) validate() error {
 
 func checkKey(r Ref) error {
 	if r.Key == "" || len(r.Key) > MaxKeyBytes || !utf8.ValidString(r.Key) || !plainText(r.Key) {
-		return Errorf("graph.Validate", KindInvalid, "key of %d bytes is no symbol key", len(r.Key))
+		return Errorf("graph.Validate", KindInvalid, "key of %d bytes is not a symbol key", len(r.Key))
 	}
 	return nil
 }

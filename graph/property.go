@@ -108,9 +108,9 @@ func (p Properties) Text(name string) string {
 
 func checkName(what, name string) error {
 	if name == "" || len(name) > MaxNameBytes || !utf8.ValidString(name) || !plainText(name) {
-		return Errorf("graph.Validate", KindInvalid, "%s %q is not a name", what,
+		return Errorf("graph.Validate", KindInvalid, "%s %q is not a valid name", what,
 			name[:min(len(name), MaxNameBytes)]).
-			WithRemedy("names have 1 to %d bytes of UTF-8 without zeros", MaxNameBytes)
+			WithRemedy("names are 1 to %d bytes of UTF-8 without NUL characters", MaxNameBytes)
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (c *contents) put(i int, data []byte) error {
 
 func (c *contents) failed(err error) error {
 	return graph.Errorf("ingest.Run", graph.KindDiskFull, "temporary file for file contents: %w", err).
-		WithRemedy("free space in the directory for temporary files, or give more memory")
+		WithRemedy("free some space in the temporary directory (TMPDIR)")
 }
 
 // take returns the contents of file i and lets go of what memory holds.

@@ -104,13 +104,13 @@ func (p *Project) openRoot(root string) error {
 	info, err := os.Stat(abs)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return graph.Errorf(op, graph.KindNotFound, "%s is not there", abs).
-			WithRemedy("give the directory that holds the repository")
+		return graph.Errorf(op, graph.KindNotFound, "%s does not exist", abs).
+			WithRemedy("pass the repository's root directory")
 	case err != nil:
-		return graph.Errorf(op, graph.KindInvalid, "%s cannot be looked at: %w", abs, err)
+		return graph.Errorf(op, graph.KindInvalid, "cannot access %s: %w", abs, err)
 	case !info.IsDir():
 		return graph.Errorf(op, graph.KindInvalid, "%s is a file, not a directory", abs).
-			WithRemedy("give the directory that holds the repository")
+			WithRemedy("pass the repository's root directory")
 	}
 	if real, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = real
@@ -132,8 +132,9 @@ func (p *Project) discover(ctx context.Context, opts DiscoverOptions) error {
 		return err
 	}
 	if len(listed) == 0 && p.Ignored > 0 {
-		return graph.Errorf("ingest.Discover", graph.KindInvalid, "the ignore files of %s leave out "+
-			"everything in it", p.Root).WithRemedy("write !/* into a .codegraphignore there")
+		return graph.Errorf("ingest.Discover", graph.KindInvalid,
+			"the ignore files of %s exclude every file",
+			p.Root).WithRemedy("add !/* to a .codegraphignore in that directory")
 	}
 	for _, rel := range listed {
 		if err := ctx.Err(); err != nil {

@@ -17,7 +17,7 @@ func TestRoot(t *testing.T) {
 		kind graph.ErrorKind
 		want string
 	}{
-		{filepath.Join(root, "gone"), graph.KindNotFound, "is not there"},
+		{filepath.Join(root, "gone"), graph.KindNotFound, "does not exist"},
 		{filepath.Join(root, "file"), graph.KindInvalid, "is a file, not a directory"},
 	}
 	for _, test := range tests {

@@ -62,7 +62,7 @@ func (p *Project) lay(ix *scip.Index, name string) error {
 	}
 	if len(found) == 0 {
 		return graph.Errorf("ingest.AddIndex", graph.KindInvalid,
-			"%s was made for another tree: of its %d documents none has a file below %s", name,
+			"%s was built for another tree: none of its %d documents matches a file under %s", name,
 			len(ix.Documents), p.Root).
 			WithRemedy("run the indexer in the directory that is ingested, or ingest the one it ran in")
 	}

@@ -315,13 +315,13 @@ func TestIndexRefused(t *testing.T) {
 		name, want string
 		kind       graph.ErrorKind
 	}{
-		{filepath.Join(dir, "gone"), "is not there", graph.KindNotFound},
+		{filepath.Join(dir, "gone"), "does not exist", graph.KindNotFound},
 		{dir, "is not a regular file", graph.KindInvalid},
-		{write("text", []byte("#!/bin/sh\necho hi\n")), "is not a whole SCIP index", graph.KindInvalid},
-		{write("nothing", nil), "does not say what wrote it", graph.KindInvalid},
+		{write("text", []byte("#!/bin/sh\necho hi\n")), "is not a valid SCIP index", graph.KindInvalid},
+		{write("nothing", nil), "has no tool metadata", graph.KindInvalid},
 		{write("cut", whole[:len(whole)/2]), "ends in the middle", graph.KindInvalid},
-		{filepath.Join(dir, "other.scip"), "of its 2 documents none has a file", graph.KindInvalid},
-		{filepath.Join(dir, "empty.scip"), "of its 0 documents none has a file", graph.KindInvalid},
+		{filepath.Join(dir, "other.scip"), "none of its 2 documents matches", graph.KindInvalid},
+		{filepath.Join(dir, "empty.scip"), "none of its 0 documents matches", graph.KindInvalid},
 	}
 	for _, test := range tests {
 		err := p.AddIndex(test.name)

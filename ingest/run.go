@@ -202,7 +202,7 @@ func (r *runner) each(ctx context.Context, fn fileFunc) error {
 // canceled names the cause if the run was given up.
 func (r *runner) canceled(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil {
-		return graph.Errorf("ingest.Run", graph.KindCanceled, "reading %s was given up: %w",
+		return graph.Errorf("ingest.Run", graph.KindCanceled, "reading %s was aborted: %w",
 			r.project.Root, context.Cause(ctx))
 	}
 	return err

@@ -129,11 +129,12 @@ func closedFromPeer(req *peerv1.PublishRequest) closed.Message {
 func (n *Node) late(list []closed.Late) []*queryv1.LateShard {
 	var out []*queryv1.LateShard
 	for _, l := range list {
-		cause := "its closed timestamp stands still: its leader is cut off, or a transaction is prepared"
+		cause := "its closed timestamp is not advancing: its leader is unreachable, or a transaction " +
+			"is prepared"
 		if leader := n.leaderGuess(l.Shard); leader == "" {
 			cause = "it has no leader"
 		} else if !n.alive(leader) {
-			cause = "node " + leader + ", which led it, is gone"
+			cause = "node " + leader + ", its leader, is down"
 		}
 		out = append(out, &queryv1.LateShard{ShardId: l.Shard, AgeMillis: uint64(l.Age.Milliseconds()),
 			Cause: cause})

@@ -295,7 +295,7 @@ func (f *founding) start(ctx context.Context, p *cluster.Pledge) error {
 	}
 	n.logger.Info("part of a cluster", "cluster", n.clusterID())
 	f.mu.Lock()
-	f.waiting = "asking the cluster for a place in its meta group"
+	f.waiting = "joining the cluster's meta group"
 	f.leads = func() {
 		if p != nil && n.meta.state.Snapshot().ClusterID() == "" {
 			f.proposeInit(ctx, p)

@@ -17,12 +17,14 @@ func (n *Node) serveIntegrity() {
 }
 
 var (
-	figScrubs = counter("codegraph_scrubs_total", "Replicas whose files were read and checked.")
+	figScrubs = counter("codegraph_scrubs_total",
+		"Replica scrubs (checksum verification of all files).")
 	figRead   = counter("codegraph_scrub_bytes_total", "Bytes read by scrubs.")
 	figDamage = counter("codegraph_scrub_damage_total", "Scrubs that found damage.")
-	figLastOK = gauge("codegraph_scrub_last_seconds", "When the last scrub ended, 0 for never.")
-	figSame   = counter("codegraph_replica_comparisons_total",
-		"Comparisons of the replicas of a shard, by the node that led it.")
+	figLastOK = gauge("codegraph_scrub_last_seconds",
+		"Unix time of the last finished scrub; 0 if none.")
+	figSame = counter("codegraph_replica_comparisons_total",
+		"Replica comparisons run by this node as shard leader.")
 	figDiffer = counter("codegraph_replicas_diverged_total", "Comparisons that found a difference.")
 )
 

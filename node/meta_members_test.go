@@ -186,7 +186,7 @@ func TestForgetNode(t *testing.T) {
 		}
 		return nil
 	})
-	wantError(t, "a voter", forget(gone.id()), graph.KindConflict, "vote in the meta group",
+	wantError(t, "a voter", forget(gone.id()), graph.KindConflict, "voter of the meta group",
 		"replica replace meta")
 	over(d, changeMeta(d, "m", moveReplica, d.id(), gone.id()))
 	wantError(t, "one with replicas", forget(gone.id()), graph.KindConflict, "16 replicas")

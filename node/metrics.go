@@ -26,22 +26,22 @@ func newMetrics(n *Node) *metrics {
 		registry: prometheus.NewRegistry(),
 		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "codegraph_request_seconds", Buckets: buckets,
-			Help: "Requests of the client port, by method and outcome."},
+			Help: "Latency of client requests, by method and outcome."},
 			[]string{"method", "outcome"}),
 		writes: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "codegraph_ingest_batch_seconds", Buckets: buckets,
-			Help: "From the arrival of a batch to its acknowledgement by a quorum."}),
+			Help: "Latency of ingest batches, from arrival to quorum acknowledgement."}),
 		written: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "codegraph_ingest_batch_bytes_total", Help: "Bytes of acknowledged batches."}),
 		forwarded: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "codegraph_forwarded_writes_total",
-			Help: "Batches that another node took from this one, their gateway."}),
+			Help: "Ingest batches forwarded to another node."}),
 		audited: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "codegraph_audited_files_total",
-			Help: "Files that audits have derived again."}),
+			Help: "Files checked by audits."}),
 		drifted: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "codegraph_drifted_files_total",
-			Help: "Files of which an audit found that the graph says something else."}),
+			Help: "Audited files that differed from the stored graph."}),
 	}
 	m.registry.MustRegister(m.requests, m.writes, m.written, m.forwarded,
 		m.audited, m.drifted, collectors.NewGoCollector(),
@@ -96,25 +96,25 @@ var (
 		"alive")
 	figMetaLead = gauge("codegraph_meta_leader", "1 on the node that leads the meta group.")
 	figRepos    = gauge("codegraph_repositories", "Repositories.")
-	figImports  = gauge("codegraph_imports_open", "Imports under way.")
+	figImports  = gauge("codegraph_imports_open", "Imports in progress.")
 	figLeader   = gauge("codegraph_raft_leader", "1 if this replica leads its group.", "shard")
 	figTerm     = gauge("codegraph_raft_term", "Current term of the group.", "shard")
 	figApplied  = gauge("codegraph_raft_applied_index", "Last applied index.", "shard")
 	figLast     = gauge("codegraph_raft_last_index", "Last index in the log.", "shard")
 	figFirst    = gauge("codegraph_raft_first_index",
-		"First index in the log; what is below is in a snapshot.", "shard")
+		"First index in the log; earlier entries are in a snapshot.", "shard")
 	figInstall = counter("codegraph_raft_snapshots_installed_total",
 		"Snapshots installed from a leader since the start.", "shard")
 	figRows      = gauge("codegraph_shard_rows", "Rows, all versions.", "shard")
 	figDisk      = gauge("codegraph_shard_disk_bytes", "Bytes of the shard's files.", "shard")
 	figReadAmp   = gauge("codegraph_shard_read_amplification", "Read amplification.", "shard")
 	figHandOvers = counter("codegraph_leader_transfers_total",
-		"Times that the replica gave the lead away, for whatever reason.", "shard")
+		"Leadership transfers away from this replica.", "shard")
 	figCorrupt = gauge("codegraph_corrupt_replicas", "Corrupt replicas of this node, to be replaced.")
 	figRepairs = counter("codegraph_repairs_started_total",
-		"Operators that this node has started to replace corrupt replicas, as leader of the meta group.")
+		"Replacements of corrupt replicas started by this node as meta leader.")
 	figRestarts = counter("codegraph_group_restarts_total",
-		"Times that a wedged group was restarted in the process.", "shard")
+		"In-process restarts of a stuck Raft group.", "shard")
 )
 
 // Describe implements prometheus.Collector.

@@ -32,12 +32,12 @@ func (s metricSources) Collect(ch chan<- prometheus.Metric) {
 	s.queries(ch)
 	size, most := s.Topology()
 	sendGauge(ch, "codegraph_topology_bytes",
-		"What the shape of the graph takes in memory; near zero: "+
-			"it is being built, or has no room.", float64(size))
-	sendGauge(ch, "codegraph_topology_limit_bytes", "What it may take: topology-size.", float64(most))
+		"Size of the topology cache; near zero while it is being built or does not fit.", float64(size))
+	sendGauge(ch, "codegraph_topology_limit_bytes",
+		"Size limit of the topology cache (topology-size).", float64(most))
 	sendGauge(ch, "codegraph_clock_ahead_seconds",
-		"How far the clock is ahead of the timestamps that "+
-			"this node grants; negative: behind. Zero where none are granted.", s.Drift().Seconds())
+		"Wall clock minus the timestamps this node allocates; 0 if it allocates none.",
+		s.Drift().Seconds())
 }
 
 func metricDesc(name, help string, labels ...string) *prometheus.Desc {
@@ -60,17 +60,17 @@ func (s metricSources) log(ch chan<- prometheus.Metric) {
 		"Entries appended, all groups.", float64(l.Entries))
 	sendCounter(ch, "codegraph_raftlog_bytes_total", "Bytes appended, all groups.", float64(l.Bytes))
 	sendCounter(ch, "codegraph_raftlog_rewritten_total",
-		"Entries that were written again so that old segments can go.", float64(l.Rewritten))
+		"Entries rewritten to free old segments.", float64(l.Rewritten))
 	sendCounter(ch, "codegraph_raftlog_syncs_total", "Durable writes, all groups.", float64(l.Syncs))
 	sendCounter(ch, "codegraph_raftlog_sync_seconds_total", "Time in durable writes.",
 		l.SyncTime.Seconds())
 	sendGauge(ch, "codegraph_raftlog_log_bytes", "Bytes between first and last entries.",
 		float64(l.LogBytes))
-	sendGauge(ch, "codegraph_raftlog_segments", "Files of the log.", float64(l.Segments))
-	sendGauge(ch, "codegraph_raftlog_free_segments", "Files that wait to be overwritten.",
+	sendGauge(ch, "codegraph_raftlog_segments", "Log segment files.", float64(l.Segments))
+	sendGauge(ch, "codegraph_raftlog_free_segments", "Segment files awaiting reuse.",
 		float64(l.Free))
 	sendGauge(ch, "codegraph_raftlog_torn_bytes",
-		"Length of the unacknowledged write that the start of the node cut off.", float64(l.TornBytes))
+		"Bytes of an unacknowledged write truncated at startup.", float64(l.TornBytes))
 }
 
 func (s metricSources) connections(ch chan<- prometheus.Metric) {
@@ -91,40 +91,41 @@ func (s metricSources) transactions(ch chan<- prometheus.Metric) {
 	sendCounter(ch, "codegraph_transactions_started_total", "Transactions that this node coordinates.",
 		float64(c.Started))
 	ended := metricDesc("codegraph_transactions_ended_total",
-		"Of these, how they ended: committed, or why not.", "outcome")
+		"Finished transactions coordinated by this node, by outcome.", "outcome")
 	var n uint64
 	for outcome, k := range c.Ended {
 		n += k
 		ch <- prometheus.MustNewConstMetric(ended, prometheus.CounterValue, float64(k), outcome)
 	}
 	sendCounter(ch, "codegraph_transactions_aborted_for_others_total",
-		"Transactions aborted here since nothing was heard of their coordinators.",
+		"Transactions aborted by this node because their coordinator timed out.",
 		float64(c.Aborted))
 	sendCounter(ch, "codegraph_transactions_carried_out_for_others_total",
-		"Outcomes carried out in a shard by who met a lock, not by the coordinator.",
+		"Transaction outcomes applied by a lock resolver instead of the coordinator.",
 		float64(c.CarriedOut))
 	ch <- prometheus.MustNewConstHistogram(metricDesc("codegraph_transaction_seconds",
-		"From the arrival of a transaction to its answer."), n, c.Seconds, c.Took)
+		"Transaction latency."), n, c.Seconds, c.Took)
 }
 
 func (s metricSources) queries(ch chan<- prometheus.Metric) {
 	c := s.Queries()
-	gaps := metricDesc("codegraph_query_gaps_total", "Answers that name a gap, by cause.", "cause")
+	gaps := metricDesc("codegraph_query_gaps_total", "Results that report a gap, by cause.", "cause")
 	for cause, n := range c.Gaps {
 		ch <- prometheus.MustNewConstMetric(gaps, prometheus.CounterValue, float64(n), cause)
 	}
-	sendCounter(ch, "codegraph_query_edges_visited_total", "Edges that queries looked at.",
+	sendCounter(ch, "codegraph_query_edges_visited_total", "Edges visited by queries.",
 		float64(c.Visited))
-	sendCounter(ch, "codegraph_query_plan_cache_hits_total", "Queries whose plan was there already.",
+	sendCounter(ch, "codegraph_query_plan_cache_hits_total", "Queries that used a cached plan.",
 		float64(c.PlansFound))
 	sendCounter(ch, "codegraph_query_plan_cache_misses_total", "Queries that had to be planned.",
 		float64(c.PlansMade))
 	sendCounter(ch, "codegraph_slow_queries_total",
-		"Queries that took longer than slow-query; the log has them.", float64(c.Slow))
+		"Queries logged for exceeding slow-query.", float64(c.Slow))
 	sendCounter(ch, "codegraph_queries_refused_total",
-		"Requests refused because the node had too much to do.", float64(c.Refused))
-	sendGauge(ch, "codegraph_queries_running", "Requests that are being answered.", float64(c.Running))
+		"Requests rejected by admission control.", float64(c.Refused))
+	sendGauge(ch, "codegraph_queries_running", "Requests in progress.", float64(c.Running))
 	sendGauge(ch, "codegraph_queries_waiting",
-		"Requests that wait for their turn.", float64(c.Waiting))
-	sendGauge(ch, "codegraph_query_memory_bytes", "What running queries were lent.", float64(c.Memory))
+		"Requests in the admission queue.", float64(c.Waiting))
+	sendGauge(ch, "codegraph_query_memory_bytes", "Memory reserved by running queries.",
+		float64(c.Memory))
 }

@@ -49,7 +49,7 @@ func (n *Node) judge() (here, elsewhere []string) {
 	}
 	snap := n.meta.state.Snapshot()
 	if len(snap.Map().Shards) == 0 {
-		return []string{"there is no map of shards yet"}, elsewhere
+		return []string{"the shard map is not available yet"}, elsewhere
 	}
 	if !n.current.Load() {
 		here = append(here, notCurrent)

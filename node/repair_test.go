@@ -193,7 +193,7 @@ func TestCancelWhileRemoving(t *testing.T) {
 	err := cancelOperator(rest[1], id)
 	if o, oerr := operator(rest[0], id); oerr == nil && o.GetStep() == string(cluster.StepRemove) {
 		wantError(t, "at remove", err, graph.KindConflict, "is removing the replica",
-			"cannot be cancelled", "let it end")
+			"cannot be cancelled", "let it finish")
 	} else {
 		wantError(t, "done meanwhile", err, graph.KindConflict)
 	}

@@ -24,7 +24,7 @@ func testLocks(t *testing.T, n *testNode) {
 	year := time.UnixMilli(time.Now().UnixMilli()).UTC().Format("2006-01-")
 	_, err = n.ingest().Open(call(t), openRequest("locked", "2", "somebody else"))
 	wantError(t, "second import", told(err), graph.KindConflict, `"locked"`, "worker 7 of ci",
-		"since "+year, "wait until")
+		"since "+year, "wait for that import")
 	again, err := n.ingest().Open(call(t), req)
 	if err != nil || again.GetImportId() != first.GetImportId() {
 		t.Errorf("the same request again: %v, %v", again, err)
@@ -156,7 +156,7 @@ func testBadReads(t *testing.T, n *testNode) {
 	wantError(t, "empty symbol", get("", nil), graph.KindInvalid)
 	late := uint64(n.meta.state.Snapshot().LastCommit()) + 2<<18
 	wantError(t, "token of the future", get("p.A", &queryv1.ReadOptions{Token: late}),
-		graph.KindInvalid, "token", "another cluster?")
+		graph.KindInvalid, "token", "another cluster;")
 	_, err := n.query().Neighbors(call(t), &queryv1.NeighborsRequest{
 		Ref: &queryv1.SymbolRef{Symbol: "p.A"}, Types: []string{"KNOWS"}})
 	wantError(t, "unknown edge type", told(err), graph.KindInvalid, "KNOWS", "docs/SCHEMA.md")
@@ -242,7 +242,7 @@ func testFullDisk(t *testing.T, n *testNode) {
 	n.disk.Poll()
 	s := im.open.GetShards()[0]
 	_, err := im.send(s, im.batch(s, nil))
-	wantError(t, "batch", err, graph.KindDiskFull, "free space", "resume by themselves")
+	wantError(t, "batch", err, graph.KindDiskFull, "free space", "resume automatically")
 	_, err = n.ingest().Open(call(t), openRequest("next", "1", "x"))
 	wantError(t, "open", told(err), graph.KindDiskFull, n.dir.Path)
 	if _, err := im.via.Commit(call(t), req); err != nil {

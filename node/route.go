@@ -109,7 +109,7 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 		select {
 		case <-ctx.Done():
 			return graph.Errorf("node.route", graph.KindUnavailable,
-				"%s has no leader that answers: %w", groupName(id), err).
+				"%s has no reachable leader: %w", groupName(id), err).
 				WithRemedy("try again; `cgctl shard list` shows the leaders")
 		case <-time.After(pause/2 + rand.N(pause/2)):
 		}
@@ -210,7 +210,7 @@ func (n *Node) writeDirect(ctx context.Context, node string, req *peerv1.WriteSh
 	uint64, error) {
 	if node != n.id() {
 		return 0, graph.Errorf("node.writeDirect", graph.KindUnavailable,
-			"the request is for node %q, this is %s", node, n.id()).WithRemedy("get the map again")
+			"the request is for node %q, this is %s", node, n.id()).WithRemedy("refresh the shard map")
 	}
 	index, err := n.writeShardHere(ctx, req)
 	var nl *group.NotLeaderError

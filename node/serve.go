@@ -80,7 +80,7 @@ func (n *Node) serve() {
 func (n *Node) refuse(method string) error {
 	if n.draining.Load() {
 		return graph.Errorf(method, graph.KindUnavailable, "this node is shutting down").
-			WithRemedy("ask another node")
+			WithRemedy("use another node")
 	}
 	if !n.meta.running() && method != adminv1.AdminService_Status_FullMethodName {
 		return graph.Errorf(method, graph.KindUnavailable, "this node is not part of a cluster: %s",
@@ -88,7 +88,7 @@ func (n *Node) refuse(method string) error {
 	}
 	if !n.current.Load() && method != adminv1.AdminService_Status_FullMethodName {
 		return graph.Errorf(method, graph.KindUnavailable, "this node is starting: it %s", notCurrent).
-			WithRemedy("try again, or ask another node")
+			WithRemedy("retry, or use another node")
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func (s *adminServer) askOne(ctx context.Context, node string, req *peerv1.Repli
 	}
 	if resp.GetNodeId() != node { // its data directory was removed, and it came back as a new one
 		return nil, graph.Errorf("admin.ask", graph.KindUnavailable,
-			"at the address of node %s is node %s now", node, resp.GetNodeId())
+			"the address of node %s now belongs to node %s", node, resp.GetNodeId())
 	}
 	return resp, nil
 }

@@ -20,7 +20,7 @@ func (s *adminServer) ChangeReplicas(ctx context.Context, req *adminv1.ChangeRep
 	}
 	if (req.GetShardId() == cluster.MetaShard) != req.GetMetaGroup() {
 		return nil, graph.Errorf("admin.ChangeReplicas", graph.KindInvalid,
-			"shard %d, meta group %v: name one of them", req.GetShardId(), req.GetMetaGroup())
+			"shard %d, meta group %v: specify exactly one", req.GetShardId(), req.GetMetaGroup())
 	}
 	data, err := s.node.proposeMeta(ctx, &cluster.StartOperator{ID: req.GetId(), Op: kind,
 		Shard: req.GetShardId(), Node: req.GetNodeId(), From: req.GetFromNodeId(),
@@ -38,7 +38,7 @@ func (s *adminServer) ForgetNode(ctx context.Context, req *adminv1.ForgetNodeReq
 	node := req.GetNodeId()
 	if s.node.alive(node) || s.answers(ctx, node) {
 		return nil, graph.Errorf("admin.ForgetNode", graph.KindConflict, "node %s is alive", node).
-			WithRemedy("stop it first; one that is to stay away has to be off for good")
+			WithRemedy("stop it first; only a dead node can be removed")
 	}
 	_, err := s.node.proposeMeta(ctx, &cluster.ForgetNode{ID: node})
 	if err == nil {

@@ -46,7 +46,7 @@ func (s *vertexServer) GetVertices(req *queryv1.GetVerticesRequest,
 	ctx, cancel := queries.WithDeadline(stream.Context())
 	defer cancel()
 	if n := len(req.GetKeys()); n > maxVertices {
-		return graph.Errorf(op, graph.KindLimit, "%d vertices at once, at most %d", n, maxVertices)
+		return graph.Errorf(op, graph.KindLimit, "%d vertices requested (limit %d)", n, maxVertices)
 	}
 	r := &vertexRead{node: s.node, ids: make([]graph.VertexID, len(req.GetKeys())),
 		answers: make(chan *queryv1.VertexAnswer, len(req.GetKeys()))} // nobody waits who answers

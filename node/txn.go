@@ -145,7 +145,7 @@ func (s *source) strongReader(ctx context.Context, d *cluster.Descriptor) (reads
 		return err
 	})
 	if err != nil && late >= 0 {
-		err = graph.Errorf("node.read", graph.KindUnavailable, "shard %d has said nothing for %s: %w",
+		err = graph.Errorf("node.read", graph.KindUnavailable, "shard %d has not responded for %s: %w",
 			d.ID, s.view.Late[late].Age.Round(time.Second), err)
 	}
 	return r, err

@@ -70,7 +70,7 @@ func (n *Node) askMeta(ctx context.Context, op string,
 }
 
 // notCurrent says why a node that has just started takes no request.
-const notCurrent = "has not learned yet what the cluster has committed"
+const notCurrent = "has not caught up with the cluster yet"
 
 // catchUp lets requests in once this node knows what the cluster had committed when it started.
 // Before that its replica of the meta group is empty, or as old as its last snapshot: it would

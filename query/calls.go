@@ -191,7 +191,7 @@ func (c *call) inSites(ctx context.Context, hops []hop) (map[read.EdgeID]*graph.
 // unresolvedCallers adds the gap for calls that are spelled like v.
 func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	n, err := c.unresolvedNamed(ctx, []*read.Vertex{v})
-	c.gap(GapUnresolved, n, false, "%d calls spelled %q are not resolved", n, v.Props.Name)
+	c.gap(GapUnresolved, n, false, "%d calls named %q are not resolved", n, v.Props.Name)
 	return err
 }
 

@@ -209,7 +209,7 @@ func (c *call) end(repo string) *Trailer {
 		rev := &snap.Revisions[i]
 		if repo == "" || rev.Name == repo {
 			c.gap(GapSkippedFiles, rev.Skipped+rev.Partial, false,
-				"%s: %d files skipped, %d understood in part", rev.Name, rev.Skipped, rev.Partial)
+				"%s: %d files skipped, %d partially parsed", rev.Name, rev.Skipped, rev.Partial)
 		}
 	}
 	if snap.Unavailable != nil {

@@ -33,7 +33,7 @@ func (e *AmbiguousError) Error() string {
 func (e *AmbiguousError) Unwrap() error {
 	return &graph.Error{Op: "query.Resolve", Kind: graph.KindAmbiguous,
 		Msg:    fmt.Sprintf("%q matches %d symbols", e.Ref, e.Total),
-		Remedy: "write more of the qualified name, path:line, or name the repository"}
+		Remedy: "use a longer qualified name or path:line, or specify the repository"}
 }
 
 // Describe returns kind, qualified name and place of a symbol in one line.

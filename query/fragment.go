@@ -28,7 +28,7 @@ func (e *Env) RunFragment(ctx context.Context, request []byte, reply func([]byte
 		return planWith(req.Text, o)
 	})
 	if err != nil || q.String() != req.Plan {
-		return fragment.Refuse("this node does not come to the same plan")
+		return fragment.Refuse("this node produced a different plan")
 	}
 	functions.Now, req.Limits.Lender = func() int64 { return req.Now }, e.Limits.Lender
 	r := read.NewReader(e.Source, &Snapshot{Revisions: req.Revisions}, req.Limits)

@@ -201,7 +201,7 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 	if more {
 		atLeast = "at least "
 	}
-	w.gap(GapUnresolved, n, false, "%s%d calls spelled like affected symbols are not resolved",
+	w.gap(GapUnresolved, n, false, "%s%d calls named like affected symbols are not resolved",
 		atLeast, n)
 	return err
 }

@@ -42,7 +42,7 @@ func (e *Env) past(q *plan.Query, params map[string]Value) error {
 			return &PastError{moment.Moment{At: graph.Timestamp(v)}}
 		}
 	}
-	return graph.Errorf(opExecute, graph.KindInvalid, "AS OF %s names no moment", plan.Text(q.AsOf)).
-		WithRemedy("name a commit ('repo@commit' or 'commit'), a time as '2026-01-02T15:04:05Z', or " +
-			"the timestamp of an answer")
+	return graph.Errorf(opExecute, graph.KindInvalid, "invalid AS OF target %s", plan.Text(q.AsOf)).
+		WithRemedy("use a commit ('repo@commit' or 'commit'), a date or time " +
+			"('2026-01-02T15:04:05Z'), or a result's timestamp")
 }

@@ -229,7 +229,7 @@ func (c *call) argument(p *ProcedureCall, i int) (*read.Vertex, error) {
 		return u, c.r.Fetch(p.Ctx, []*read.Vertex{u}, false)
 	}
 	return nil, value.Errorf(value.TypeError, value.InvalidArgumentType,
-		"a symbol is a node or a string that names it, not %s", value.KindOf(p.Args[i]))
+		"a symbol must be a node or a name, not %s", value.KindOf(p.Args[i]))
 }
 
 // number returns an optional argument that is an integer between 1 and most.
@@ -240,7 +240,7 @@ func number(p *ProcedureCall, i, absent, most int) (int, error) {
 	n, ok := p.Args[i].(int64)
 	if !ok || n < 1 || n > int64(most) {
 		return 0, value.Errorf(value.ArgumentError, value.NumberOutOfRange,
-			"argument %d is an integer between 1 and %d", i+1, most)
+			"argument %d must be an integer between 1 and %d", i+1, most)
 	}
 	return int(n), nil
 }

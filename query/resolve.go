@@ -31,7 +31,7 @@ func (c *call) resolve(ctx context.Context, ref Ref) (*read.Vertex, error) {
 	text := strings.TrimSpace(ref.Symbol)
 	if text == "" {
 		return nil, graph.Errorf(opResolve, graph.KindInvalid, "the symbol's name is empty").
-			WithRemedy("give a symbol key, a qualified name or path:line")
+			WithRemedy("pass a symbol key, a qualified name or path:line")
 	}
 	repo, err := c.env.repoFilter(opResolve, ref.Repo)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 // ErrWrites is in the chain of the error of Execute for a query that changes the graph: Write runs
 // it.
 var ErrWrites = &graph.Error{Op: opExecute, Kind: graph.KindConflict,
-	Msg: "the query changes the graph, and this reads as it is"}
+	Msg: "cannot run a writing query in a read-only context"}
 
 // Changes counts how a query has changed the graph.
 type Changes = draft.Changes
@@ -87,7 +87,8 @@ func fits(p *graph.TxnPart) error {
 		return nil
 	}
 	return graph.Errorf(opExecute, graph.KindLimit, "the query changes %d bytes at once, over the "+
-		"limit of %d", size, graph.MaxBatchBytes).WithRemedy("cut it into parts, e.g. with LIMIT")
+		"limit of %d", size, graph.MaxBatchBytes).WithRemedy(
+		"split it into smaller statements, e.g. with LIMIT")
 }
 
 // valueBytes is about what a value of an answer that waits for the commit takes beside its Size.

@@ -46,7 +46,7 @@ func writeError(op string, cause error) error {
 		Op:     op,
 		Kind:   kind,
 		Err:    fmt.Errorf("%w: %w", ErrFailed, cause),
-		Remedy: "look at the disk, then restart the process",
+		Remedy: "check the disk, then restart the process",
 	}
 }
 

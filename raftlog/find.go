@@ -35,7 +35,7 @@ func (e *Engine) find(f *found) error {
 		slot, ok := slotOf(name)
 		if !ok {
 			return graph.Errorf("raftlog.Open", graph.KindUnsupported,
-				"%s holds %s, which is no part of this log", e.dir, name).
+				"%s contains %s, which is not part of this log", e.dir, name).
 				WithRemedy("a log of an older version is not read: remove the data directory and " +
 					"ingest again")
 		}

@@ -228,7 +228,7 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 // send returns what is being sent already, as long as it is of use, or begins to send rec.
 func (s *Snapshots) send(rec record) (record, []byte, error) {
 	if s.src == nil {
-		return rec, nil, errors.New("nobody to send the state")
+		return rec, nil, errors.New("cannot send snapshot: no snapshot source configured")
 	}
 	s.sending.Lock()
 	defer s.sending.Unlock()

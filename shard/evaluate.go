@@ -114,11 +114,11 @@ func (x *evaluation) mutations() error {
 
 // exists and missing are refusals about an element.
 func exists(on *graph.Element) error {
-	return errorf("Apply", graph.KindExists, "%s is there already", on)
+	return errorf("Apply", graph.KindExists, "%s already exists", on)
 }
 
 func missing(on *graph.Element) error {
-	return errorf("Apply", graph.KindNotFound, "%s is not there", on)
+	return errorf("Apply", graph.KindNotFound, "%s does not exist", on)
 }
 
 // vertex creates, changes or deletes a vertex made by Cypher.
@@ -314,8 +314,8 @@ func (x *evaluation) attached(m *graph.Mutation, at graph.Timestamp) {
 func (x *evaluation) spend() bool {
 	if x.left--; x.left < 0 {
 		x.refuse(errorf("Apply", graph.KindLimit,
-			"transaction %s makes shard %d look at more than %d versions", x.txn, x.a.st.desc.ID, maxRead).
-			WithRemedy("read less, or do not have the read set validated"))
+			"transaction %s makes shard %d scan more than %d versions", x.txn, x.a.st.desc.ID, maxRead).
+			WithRemedy("read less, or omit the read set"))
 	}
 	return x.refused == nil
 }

@@ -49,7 +49,7 @@ func (x *evaluation) block(l *graph.Lock) {
 	}
 	x.blocked = l
 	x.refuse(conflict(graph.ReasonLocked, "%s is locked by transaction %s since %s",
-		graph.LockText(l.Name), l.Txn, l.Prepare).WithRemedy("wait until it has ended"))
+		graph.LockText(l.Name), l.Txn, l.Prepare).WithRemedy("retry when it has finished"))
 }
 
 // readers refuses the transaction if it writes under an index value that another one has read and
@@ -104,7 +104,7 @@ func (x *evaluation) check(c *graph.Check) error {
 		x.unmet(c, "is there")
 	case c.Kind == graph.CheckAbsent:
 	case !there && !ingested:
-		x.unmet(c, "is not there")
+		x.unmet(c, "does not exist")
 	case c.Kind == graph.CheckEquals:
 		props, err := propertiesOf(checkedRow(&c.On), value)
 		if err != nil {
@@ -181,7 +181,7 @@ func (x *evaluation) ingested(c *graph.Check) error {
 	case there && c.Kind == graph.CheckAbsent:
 		x.unmet(c, "is there")
 	case !there && c.Kind == graph.CheckExists:
-		x.unmet(c, "is not there")
+		x.unmet(c, "does not exist")
 	}
 	return err
 }
@@ -225,7 +225,7 @@ func (x *evaluation) settled(prefix []byte, since graph.Timestamp, what any) err
 			return x.spend(), nil
 		} else if at, ended := x.a.committedAt(id); !ended {
 			x.refuse(conflict(graph.ReasonChanged, "%s is being changed by import %s", what, id).
-				WithRemedy("begin again when the import has ended"))
+				WithRemedy("retry when the import has finished"))
 		} else if at > since {
 			x.changed(what, at)
 		}
@@ -243,7 +243,7 @@ func (x *evaluation) reads() error {
 			err = x.readIndex(r)
 		} else {
 			for _, prefix := range r.Prefixes() {
-				what := "what was read of vertex " + r.Vertex.String()
+				what := "the data read from vertex " + r.Vertex.String()
 				if err = x.settled(prefix, x.start, what); err != nil || x.refused != nil {
 					break
 				}
@@ -258,7 +258,7 @@ func (x *evaluation) reads() error {
 
 // readIndex judges what an index holds under a value, here, and what others are about to put there.
 func (x *evaluation) readIndex(r *graph.ReadEntry) error {
-	what := "what an index holds under " + r.Value
+	what := "the index entry for " + r.Value
 	for b := int(x.slots.Lo >> 8); b <= int(x.slots.Hi>>8); b++ {
 		prefix := graph.IndexPrefix(byte(b), r.Index, r.Value, true)
 		for _, p := range x.a.st.pendingTxns() {

@@ -236,9 +236,9 @@ func (c *Coordinator) decided(rec Record) []Action {
 	if rec.Status == Aborted {
 		c.out.Err = c.why
 		if c.why == nil {
-			c.out.Err = graph.Errorf(opRun, graph.KindConflict, "transaction %s has been aborted: "+
-				"somebody who met its locks had heard nothing of it for %s", c.b.ID, LockTTL).
-				WithRemedy("run it again under a new id")
+			c.out.Err = graph.Errorf(opRun, graph.KindConflict, "transaction %s has been aborted: it "+
+				"blocked another request and its coordinator was silent for %s", c.b.ID, LockTTL).
+				WithRemedy("retry with a new id")
 		}
 	}
 	out := c.out

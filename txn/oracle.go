@@ -110,7 +110,7 @@ func (o *Oracle) Grant(c Clock, n int) (graph.Timestamp, error) {
 	final := first + graph.Timestamp(2*(n-1))
 	if final > o.until {
 		return 0, unavailable(opGrant, "the window of timestamps up to %s is used up", o.until).
-			WithRemedy("ask again: it is being extended")
+			WithRemedy("retry: it is being extended")
 	}
 	o.last = final
 	return first, nil

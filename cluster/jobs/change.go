@@ -103,7 +103,7 @@ func (c *Change) Validate() error {
 func (a *Add) validate() error {
 	switch {
 	case a.Request == "" || a.Repo == "" || strings.TrimSpace(a.Repo) != a.Repo:
-		return invalid("request %q for repository %q: a name is missing, or has space around it",
+		return invalid("request %q for repository %q: a name is empty or has surrounding spaces",
 			a.Request, a.Repo)
 	case strings.HasPrefix(a.Revision, "-"):
 		return invalid("%q is not a revision", a.Revision)

@@ -40,31 +40,31 @@ func remote(text string) error {
 	}
 	switch _, secret := u.User.Password(); {
 	case secret || u.User != nil && u.Scheme != "ssh":
-		return invalid("the URL on host %s holds a password or a token", u.Host).
-			WithRemedy("put it into a file on the machines of the workers and name that with " +
-				"--credentials")
+		return invalid("the URL for host %s contains a password or token", u.Host).
+			WithRemedy("put it in a file on the worker machines and pass that with --credentials")
 	case u.Scheme != "https" && u.Scheme != "http" && u.Scheme != "ssh" || u.Host == "":
-		return invalid("the URL %q is not of https, http or ssh", text).
-			WithRemedy("give one of these, or the path of a repository on this machine")
+		return invalid("the URL %q must use https, http or ssh", text).
+			WithRemedy("use one of these schemes, or the path of a local repository")
 	}
 	return nil
 }
 
 func (s *Source) validate() error {
 	if s.Credentials != "" && !path.IsAbs(s.Credentials) {
-		return invalid("the credentials file %q is no absolute path", s.Credentials)
+		return invalid("the credentials file %q is not an absolute path", s.Credentials)
 	}
 	if strings.HasPrefix(s.Ref, "-") {
 		return invalid("%q is not a branch or tag", s.Ref)
 	}
 	if s.Local() != (s.Host != "") {
-		return invalid("source %q with host %q: a path belongs to a host, a URL to none", s.URL, s.Host)
+		return invalid("source %q with host %q: a path requires a host, and a URL must not have one",
+			s.URL, s.Host)
 	}
 	if s.Local() {
 		return nil
 	}
 	if s.Credentials != "" && strings.HasPrefix(s.URL, "http:") {
-		return invalid("credentials would travel to %q in clear text", s.URL).
+		return invalid("credentials would be sent to %q in clear text", s.URL).
 			WithRemedy("use https or ssh")
 	}
 	return remote(s.URL)

@@ -125,8 +125,8 @@ func (t *Table) add(a *Add, now int64) (*Job, error) {
 	}
 	source, ok := next.Source(a.Repo)
 	if !ok {
-		return nil, notFound("it is not known where repository %q comes from", a.Repo).
-			WithRemedy("`cgctl repo add URL --name %s` says so", a.Repo)
+		return nil, notFound("repository %q has no registered source", a.Repo).
+			WithRemedy("register one with `cgctl repo add URL --name %s`", a.Repo)
 	}
 	for _, j := range t.Open {
 		if j.State == Queued && j.Source == source && j.Order == a.Order {
@@ -135,8 +135,9 @@ func (t *Table) add(a *Add, now int64) (*Job, error) {
 		}
 	}
 	if len(t.Open) >= maxOpen {
-		return nil, graph.Errorf(op, graph.KindLimit, "%d jobs wait or run (limit %d)", len(t.Open),
-			maxOpen).WithRemedy("wait until some have ended, or cancel some")
+		return nil, graph.Errorf(op, graph.KindLimit, "%d jobs are queued or running (limit %d)",
+			len(t.Open),
+			maxOpen).WithRemedy("wait for jobs to finish, or cancel some")
 	}
 	next.Last++
 	j := &Job{ID: next.Last, Request: a.Request, Source: source, Order: a.Order, State: Queued,
@@ -150,8 +151,8 @@ func (t *Table) setSource(s Source, replace bool) error {
 	i, found := t.source(s.Repo)
 	switch {
 	case found && !replace && (t.Sources[i].URL != s.URL || t.Sources[i].Host != s.Host):
-		return conflict("repository %q comes from %s", s.Repo, t.Sources[i].where()).
-			WithRemedy("give this one another name with --name, or --replace the source")
+		return conflict("repository %q already has the source %s", s.Repo, t.Sources[i].where()).
+			WithRemedy("choose another --name, or use --replace to change the source")
 	case !found && len(t.Sources) >= maxSources:
 		return graph.Errorf(op, graph.KindLimit, "%d sources are known (limit %d)", len(t.Sources),
 			maxSources).WithRemedy("delete repositories that are not needed")
@@ -246,7 +247,7 @@ func (t *Table) cancel(c *Cancel, now int64) (*Job, error) {
 	case j.State == Cancelled:
 		return j, nil
 	case j.State.Ended():
-		return nil, conflict("job %d has ended: it is %s", c.ID, j.State)
+		return nil, conflict("job %d has already finished: it is %s", c.ID, j.State)
 	}
 	return t.finish(j, Cancelled, Outcome{c.Reason, graph.KindCanceled}, now), nil
 }
@@ -254,7 +255,7 @@ func (t *Table) cancel(c *Cancel, now int64) (*Job, error) {
 func (t *Table) forget(repo string, now int64) error {
 	i, found := t.source(repo)
 	if !found {
-		return notFound("it is not known where repository %q comes from", repo)
+		return notFound("repository %q has no registered source", repo)
 	}
 	t.Sources = slices.Delete(slices.Clone(t.Sources), i, i+1)
 	for _, j := range t.Open {

@@ -79,7 +79,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 func (a *app) command() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "cgctl",
-		Short:         "Ask, fill and look after a codegraph cluster",
+		Short:         "Query, load and manage a codegraph cluster",
 		SilenceErrors: true, SilenceUsage: true,
 		Version: version,
 		PersistentPreRunE: func(*cobra.Command, []string) (err error) {
@@ -94,17 +94,19 @@ func (a *app) command() *cobra.Command {
 	}
 	f := root.PersistentFlags()
 	f.StringSliceVar(&a.flags.addresses, "address", nil,
-		"client ports of nodes, host:port (default: those of the context, else 127.0.0.1:7600)")
-	f.StringVar(&a.flags.tlsCA, "tls-ca", "", "certificates that sign the nodes (PEM)")
-	f.StringVar(&a.flags.context, "context", "", "context of the configuration file to use")
-	f.BoolVar(&a.flags.insecure, "insecure", false, "talk in clear text to hosts other than this one")
+		"node addresses, host:port (default: from the context, else 127.0.0.1:7600)")
+	f.StringVar(&a.flags.tlsCA, "tls-ca", "", "CA certificate of the cluster (PEM file)")
+	f.StringVar(&a.flags.context, "context", "", "context to use from the configuration file")
+	f.BoolVar(&a.flags.insecure, "insecure", false, "connect to remote hosts without TLS")
 	f.BoolVar(&a.flags.gateway, "gateway", false,
-		"talk to the nodes of --address or the context only, as through a load balancer")
-	f.StringVarP(&a.flags.output, "output", "o", "table", "table, json or yaml")
-	f.BoolVar(&a.flags.noHeaders, "no-headers", false, "tables without the line of headers")
-	f.DurationVar(&a.flags.timeout, "timeout", 0, "give up after this time (default: the server's)")
-	root.AddGroup(&cobra.Group{ID: "ask", Title: "Ask:"}, &cobra.Group{ID: "fill", Title: "Fill:"},
-		&cobra.Group{ID: "cluster", Title: "Look after the cluster:"})
+		"connect only to the given addresses, for use behind a load balancer")
+	f.StringVarP(&a.flags.output, "output", "o", "table", "output format: table, json or yaml")
+	f.BoolVar(&a.flags.noHeaders, "no-headers", false, "omit table headers")
+	f.DurationVar(&a.flags.timeout, "timeout", 0,
+		"time limit, such as 30s or 5m (default: the server's limit)")
+	root.AddGroup(&cobra.Group{ID: "ask", Title: "Query:"},
+		&cobra.Group{ID: "fill", Title: "Load:"},
+		&cobra.Group{ID: "cluster", Title: "Manage the cluster:"})
 	a.addGroup(root, "ask", a.queryCommand(), a.shellCommand(), a.explainCommand(),
 		a.symbolCommand(), a.searchCommand(), a.callersCommand(), a.calleesCommand(),
 		a.neighborsCommand(), a.impactCommand(), a.pathCommand())
@@ -124,7 +126,7 @@ func (a *app) addGroup(root *cobra.Command, group string, commands ...*cobra.Com
 
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{Use: "version", Args: cobra.NoArgs,
-		Short: "Print the version, and the languages that are read",
+		Short: "Print the version and the supported languages",
 		RunE: func(*cobra.Command, []string) error {
 			var read []string
 			for _, l := range ingest.Languages() {
@@ -149,16 +151,17 @@ func noun(use, short string, verbs ...*cobra.Command) *cobra.Command {
 
 func (r *readFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Uint32Var(&r.limit, "limit", 0, "most rows; an answer that is cut says so")
-	f.BoolVar(&r.strong, "strong", false, "see everything acknowledged before")
-	f.StringVar(&r.asOf, "as-of", "", "see what was there then: an ingested commit ([REPO@]COMMIT), "+
-		"a timestamp of an answer, or a time as 2026-01-02T15:04:05Z")
-	f.BoolVar(&r.partial, "allow-partial", false, "show what was found if a bound is met (exit 6)")
+	f.Uint32Var(&r.limit, "limit", 0, "maximum number of rows; truncation is reported")
+	f.BoolVar(&r.strong, "strong", false, "linearizable read: see every acknowledged write")
+	f.StringVar(&r.asOf, "as-of", "", "read a past state: an ingested [REPO@]COMMIT, a result's "+
+		"timestamp, a date (2026-01-02 is midnight UTC) or a time (2026-01-02T15:04:05Z)")
+	f.BoolVar(&r.partial, "allow-partial", false,
+		"return a partial result when a limit is reached (exit code 6)")
 }
 
 func (r *readFlags) registerRepo(cmd *cobra.Command) {
 	r.register(cmd)
-	cmd.Flags().StringVar(&r.repo, "repo", "", "only symbols of this repository")
+	cmd.Flags().StringVar(&r.repo, "repo", "", "only match symbols in this repository")
 }
 
 func (r *readFlags) options() *queryv1.ReadOptions {

@@ -23,11 +23,12 @@ func (a *app) repoAuditCommand() *cobra.Command {
 	var name string
 	var files int
 	var seed uint64
-	cmd := &cobra.Command{Use: "audit [PATH]", Short: "Compare what files say with the graph",
-		Long: "Derive random files of the repository at PATH (default: this directory) anew, with " +
-			"nothing remembered of earlier runs, and compare what they say with the graph. The tree " +
-			"must be as it was taken in. Files that differ are named, counted in the metrics of the " +
-			"cluster, and end the command with exit code 1.",
+	cmd := &cobra.Command{Use: "audit [PATH]",
+		Short: "Check the stored graph against the source files",
+		Long: "Analyze a random sample of the files at PATH (default: the current directory) from " +
+			"scratch and compare the result with the stored graph. The working tree must be unchanged " +
+			"since it was ingested. Files that differ are listed and counted in the cluster's metrics, " +
+			"and the exit code is 1.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := "."
@@ -51,9 +52,9 @@ func (a *app) repoAuditCommand() *cobra.Command {
 			})
 		}}
 	f := cmd.Flags()
-	f.StringVar(&name, "name", "", "name of the repository (default: as for ingest)")
-	f.IntVar(&files, "files", auditFiles, "how many files to derive anew; 0 means all")
-	f.Uint64Var(&seed, "seed", rand.Uint64(), "chooses the files; the same seed chooses the same")
+	f.StringVar(&name, "name", "", "repository name (default: as for ingest)")
+	f.IntVar(&files, "files", auditFiles, "number of files to check; 0 checks all")
+	f.Uint64Var(&seed, "seed", rand.Uint64(), "seed for the sample (default: random)")
 	return cmd
 }
 
@@ -99,9 +100,10 @@ func audit(ctx context.Context, c *codegraph.Client, project *ingest.Project, w 
 	}
 	if len(x.other) > 0 {
 		slices.Sort(x.other)
-		return nil, graph.Errorf("", graph.KindConflict, "%d files are not what was taken in, %s "+
-			"among them: what others say may depend on them", len(x.other), x.other[0]).
-			WithRemedy("`cgctl ingest` takes the tree in as it is")
+		return nil, graph.Errorf("", graph.KindConflict,
+			"%d files changed since the last ingest, including %s; other files may depend on them",
+			len(x.other), x.other[0]).
+			WithRemedy("run `cgctl ingest` first")
 	}
 	slices.SortFunc(x.found.Drifted, func(a, b drifted) int { return strings.Compare(a.Path, b.Path) })
 	return x.found, c.Audited(ctx, w.repo, x.found.Files, len(x.found.Drifted))
@@ -176,13 +178,13 @@ func (a *app) tellAudit(found *audited) error {
 		if err := a.printTable(t); err != nil {
 			return err
 		}
-		fmt.Fprintf(a.err, "# %d files of %s derived anew (--seed %d), %d differ\n", found.Files,
+		fmt.Fprintf(a.err, "# checked %d files of %s (--seed %d), %d differ\n", found.Files,
 			found.Repo, found.Seed, len(found.Drifted))
 	}
 	if len(found.Drifted) > 0 {
 		return graph.Errorf("", graph.KindCorrupt, "the graph has drifted from %d of %d files",
 			len(found.Drifted), found.Files).
-			WithRemedy("`cgctl ingest --fresh` writes what differs; please report it")
+			WithRemedy("repair it with `cgctl ingest --fresh`, and please report this bug")
 	}
 	return nil
 }

@@ -12,8 +12,8 @@ import (
 )
 
 func (a *app) statusCommand() *cobra.Command {
-	return &cobra.Command{Use: "status", Short: "The cluster in short", Args: cobra.NoArgs,
-		Long: "The cluster in short, as one of its nodes sees it; exit code 5 if it is not ready.",
+	return &cobra.Command{Use: "status", Short: "Show cluster health", Args: cobra.NoArgs,
+		Long: "Show cluster health as seen by one node. The exit code is 5 if it is not ready.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				s, err := c.Status(ctx)
@@ -64,7 +64,7 @@ func (a *app) nodeCommand() *cobra.Command {
 				return a.print(resp, func() *table { return nodeTable(resp.GetNodes()) })
 			})
 		}}
-	return noun("node", "The nodes of the cluster", list, a.nodeForgetCommand())
+	return noun("node", "List and remove nodes", list, a.nodeForgetCommand())
 }
 
 func nodeTable(nodes []*adminv1.Node) *table {
@@ -100,8 +100,8 @@ func (a *app) shardCommand() *cobra.Command {
 				return a.print(resp, func() *table { return shardTable(resp.GetShards(), digests) })
 			})
 		}}
-	list.Flags().BoolVar(&digests, "digests", false, "with the digest of every replica")
-	return noun("shard", "The shards of the graph", list, a.verifyCommand(),
+	list.Flags().BoolVar(&digests, "digests", false, "include each replica's digest")
+	return noun("shard", "Inspect and manage shards", list, a.verifyCommand(),
 		a.replicaCommand(), a.leaderCommand())
 }
 

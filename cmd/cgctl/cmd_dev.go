@@ -40,22 +40,22 @@ func (d *devFlags) context() string {
 func (a *app) devCommand() *cobra.Command {
 	var d devFlags
 	up := &cobra.Command{Use: "up [-- CODEGRAPHD-FLAG...]", Short: "Start a cluster on this machine",
-		Long: "Start a cluster of real codegraphd processes on this machine, with certificates of " +
-			"its own, and make it the current context. What stands after -- goes to every node. " +
-			"With --insecure there is no TLS, for measurements.",
+		Long: "Start a local cluster of codegraphd processes with generated TLS certificates, and " +
+			"make it the current context. Arguments after -- are passed to every node. --insecure " +
+			"disables TLS.",
 		RunE: func(cmd *cobra.Command, args []string) error { return a.devUp(cmd, &d, args) }}
 	up.Flags().IntVar(&d.nodes, "nodes", devNodes, "number of nodes")
 	up.Flags().IntVar(&d.basePort, "base-port", devBasePort,
-		"node k gets the four ports from here + 10(k-1)")
-	down := &cobra.Command{Use: "down", Short: "End the cluster of `dev up`; its data stays",
+		"first port; node k uses four ports starting at base + 10(k-1)")
+	down := &cobra.Command{Use: "down", Short: "Stop the local cluster and keep its data",
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return a.devDown(&d) }}
-	down.Flags().BoolVar(&d.purge, "purge", false, "delete the data, too")
-	status := &cobra.Command{Use: "status", Short: "The processes of the cluster of `dev up`",
+	down.Flags().BoolVar(&d.purge, "purge", false, "also delete the data")
+	status := &cobra.Command{Use: "status", Short: "List the local cluster's processes",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.devStatus(cmd.Context(), &d) }}
-	cmd := noun("dev", "A cluster of real processes on this machine", up, down, status)
-	cmd.PersistentFlags().StringVar(&d.dir, "dir", devDir, "directory of the cluster")
+	cmd := noun("dev", "Run a local development cluster (Linux only)", up, down, status)
+	cmd.PersistentFlags().StringVar(&d.dir, "dir", devDir, "cluster directory")
 	return cmd
 }
 
@@ -85,9 +85,9 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 		return err
 	}
 	if running == c.Size() {
-		fmt.Fprintf(a.err, "# the cluster in %s runs already\n", c.Dir())
+		fmt.Fprintf(a.err, "# the cluster in %s is already running\n", c.Dir())
 	} else {
-		fmt.Fprintf(a.err, "# %d nodes are ready after %.1f s; their data lies in %s\n", c.Size(),
+		fmt.Fprintf(a.err, "# %d nodes are ready after %.1f s; data directory: %s\n", c.Size(),
 			time.Since(began).Seconds(), c.Dir())
 	}
 	if fresh {
@@ -95,9 +95,9 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 	}
 	err = a.config.use(d.context(), clusterContext{Addresses: c.Addresses(), TLSCA: c.CA()})
 	if err != nil {
-		fmt.Fprintf(a.err, "# the context could not be kept (%v): give --address and --tls-ca\n", err)
+		fmt.Fprintf(a.err, "# cannot save the context (%v): use --address and --tls-ca\n", err)
 	} else {
-		fmt.Fprintf(a.err, "# context %q in %s is the current one now\n", d.context(), a.config.path)
+		fmt.Fprintf(a.err, "# switched to context %q in %s\n", d.context(), a.config.path)
 	}
 	if err := a.printDev(c.Status(ctx)); err != nil {
 		return err
@@ -106,7 +106,7 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 	if d.dir != devDir {
 		flag = " --dir " + d.dir
 	}
-	fmt.Fprintf(a.err, "# go on with `cgctl ingest PATH`; `cgctl dev down%s` ends the cluster\n", flag)
+	fmt.Fprintf(a.err, "# next: `cgctl ingest PATH`; stop the cluster with `cgctl dev down%s`\n", flag)
 	return nil
 }
 
@@ -124,10 +124,11 @@ func (a *app) devCluster(cmd *cobra.Command, d *devFlags, args []string) (*local
 	if cmd.Flags().Changed("nodes") && c.Size() != d.nodes {
 		return nil, graph.Errorf("", graph.KindConflict, "the cluster in %s has %d nodes, not %d",
 			c.Dir(), c.Size(), d.nodes).
-			WithRemedy("`cgctl dev down --purge` deletes it, --dir names another place")
+			WithRemedy("delete it with `cgctl dev down --purge`, or choose another --dir")
 	}
 	if len(args) > 0 {
-		fmt.Fprintf(a.err, "# the cluster in %s keeps the flags that it was made with\n", c.Dir())
+		fmt.Fprintf(a.err, "# node flags ignored: the cluster in %s keeps those it was created with\n",
+			c.Dir())
 	}
 	return c, nil
 }
@@ -142,11 +143,11 @@ func (a *app) devDown(d *devFlags) error {
 		return err
 	}
 	for _, k := range killed {
-		fmt.Fprintf(a.err, "# node %d did not end within 10 s and was killed\n", k)
+		fmt.Fprintf(a.err, "# node %d did not stop within 10 s and was killed\n", k)
 	}
-	fmt.Fprintf(a.err, "# the cluster in %s has ended\n", c.Dir())
+	fmt.Fprintf(a.err, "# stopped the cluster in %s\n", c.Dir())
 	if !d.purge && d.dir == devDir {
-		fmt.Fprintln(a.err, "# its data is kept: `cgctl dev up` goes on with it, --purge deletes it")
+		fmt.Fprintln(a.err, "# data kept: `cgctl dev up` reuses it, --purge deletes it")
 	}
 	if d.purge {
 		if err := c.Purge(); err != nil {

@@ -15,8 +15,8 @@ func (a *app) pathCommand() *cobra.Command {
 	read := &a.read
 	var types []string
 	var depth uint32
-	cmd := &cobra.Command{Use: "path FROM TO", Short: "A shortest path between two symbols",
-		Long: "A shortest path between two symbols, from caller to callee unless --type names " +
+	cmd := &cobra.Command{Use: "path FROM TO", Short: "Find a shortest path between two symbols",
+		Long: "Find a shortest path between two symbols, from caller to callee unless --type selects " +
 			"other edges." + refHelp, Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
@@ -30,8 +30,8 @@ func (a *app) pathCommand() *cobra.Command {
 			})
 		}}
 	read.registerRepo(cmd)
-	cmd.Flags().StringSliceVar(&types, "type", nil, "types of edges to follow (default CALLS)")
-	cmd.Flags().Uint32Var(&depth, "depth", 0, "most hops (default 15, at most 50)")
+	cmd.Flags().StringSliceVar(&types, "type", nil, "edge types to follow (default CALLS)")
+	cmd.Flags().Uint32Var(&depth, "depth", 0, "maximum number of hops (default 15, at most 50)")
 	return cmd
 }
 
@@ -42,7 +42,7 @@ func (a *app) foundPath(resp *queryv1.FindPathResponse) error {
 		}
 	}
 	if !resp.GetFound() {
-		fmt.Fprintln(a.err, "# there is no such path")
+		fmt.Fprintln(a.err, "# no path found")
 		if err := a.trailer(0, "hop", resp.GetTrailer()); err != nil {
 			return err
 		}

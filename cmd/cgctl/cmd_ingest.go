@@ -27,9 +27,9 @@ type ingestJob struct {
 
 func (a *app) ingestCommand() *cobra.Command {
 	var job ingestJob
-	cmd := &cobra.Command{Use: "ingest [PATH]", Short: "Take a repository's current state in",
-		Long: "Take the current state of the repository at PATH (default: this directory) in. It " +
-			"becomes visible at once when all of it is stored.",
+	cmd := &cobra.Command{Use: "ingest [PATH]", Short: "Ingest a repository's working tree",
+		Long: "Ingest the working tree at PATH (default: the current directory). The new revision " +
+			"becomes visible atomically. Later runs write only what changed.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			job.root = "."
@@ -48,16 +48,16 @@ func (a *app) ingestCommand() *cobra.Command {
 		}}
 	f := cmd.Flags()
 	f.StringVar(&job.name, "name", "",
-		"name of the repository (default: of its git remote, else its manifest, else its directory)")
+		"repository name (default: from the git remote, the manifest or the directory)")
 	f.BoolVar(&job.replace, "replace", false,
-		"take the name even if nothing is shared with what is stored under it")
+		"overwrite an unrelated repository with the same name")
 	f.BoolVar(&job.current, "make-current", false,
-		"go back to a commit that is older than the repository's current one")
+		"allow a commit older than the current revision")
 	f.StringArrayVar(&job.indexes, "scip", nil,
-		"SCIP index of the tree, which knows more than we can parse; may be given several times")
-	f.IntVar(&job.workers, "workers", 0, "files read at a time (default: the number of processors)")
+		"SCIP index file with compiler-resolved references; repeatable")
+	f.IntVar(&job.workers, "workers", 0, "files to parse in parallel (default: number of CPUs)")
 	f.BoolVar(&job.fresh, "fresh", false,
-		"read and compare everything, whatever the last ingest of this directory remembers")
+		"ignore cached incremental state and analyze every file")
 	return cmd
 }
 
@@ -108,20 +108,20 @@ func (a *app) tellLeftOut(r *ingest.Report) {
 	const most = 10
 	for i, l := range r.LeftOutList {
 		if i == most {
-			fmt.Fprintln(a.err, "# ... and more; the summary has all reasons")
+			fmt.Fprintln(a.err, "# ... and more; see the summary")
 			return
 		}
-		fmt.Fprintf(a.err, "# index: %q is left out: %s\n", l.Path, l.Reason)
+		fmt.Fprintf(a.err, "# index: skipped %q: %s\n", l.Path, l.Reason)
 	}
 }
 
 // tellTrouble names files that a mistake of ours keeps out, and files that are not of the revision.
 func (a *app) tellTrouble(r *ingest.Report) {
 	for _, d := range r.Defects {
-		fmt.Fprintf(a.err, "# please report: %q is skipped, for the program failed: %s\n", d.Path, d.What)
+		fmt.Fprintf(a.err, "# please report: skipped %q after an internal error: %s\n", d.Path, d.What)
 	}
 	if n := len(r.Touched); n > 0 {
-		fmt.Fprintf(a.err, "# %d files changed while they were read, the first is %q: ingest again\n", n,
+		fmt.Fprintf(a.err, "# %d files changed during the ingest, including %q: ingest again\n", n,
 			r.Touched[0])
 	}
 }
@@ -186,7 +186,7 @@ func (a *app) printSummary(s *ingestSummary) error {
 		t.add("  skipped", fmt.Sprintf("%d %s", s.Skipped[reason], reason))
 	}
 	if s.PartialFiles > 0 {
-		t.add("  understood in part", s.PartialFiles)
+		t.add("  partially parsed", s.PartialFiles)
 	}
 	if s.Generated > 0 {
 		t.add("  generated", s.Generated)
@@ -195,10 +195,10 @@ func (a *app) printSummary(s *ingestSummary) error {
 		t.add("index documents", s.Documents)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(s.LeftOut)) {
-		t.add("  left out", fmt.Sprintf("%d: %s", s.LeftOut[reason], reason))
+		t.add("  ignored", fmt.Sprintf("%d: %s", s.LeftOut[reason], reason))
 	}
 	if s.Odd > 0 {
-		t.add("  places that make no sense", s.Odd)
+		t.add("  invalid ranges", s.Odd)
 	}
 	t.add("lines", s.Lines)
 	t.add("vertices", s.Vertices)

@@ -23,13 +23,13 @@ const (
 )
 
 func (a *app) jobCommand() *cobra.Command {
-	return noun("job", "What the cluster does by itself: take repositories in, change replicas",
+	return noun("job", "Manage ingest jobs and replica changes",
 		a.jobListCommand(), a.jobShowCommand(), a.jobCancelCommand(), a.jobWorkCommand())
 }
 
 func (a *app) jobListCommand() *cobra.Command {
 	var repo string
-	cmd := &cobra.Command{Use: "list", Short: "List jobs, the last one last", Args: cobra.NoArgs,
+	cmd := &cobra.Command{Use: "list", Short: "List jobs, oldest first", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				filter := ""
@@ -43,7 +43,7 @@ func (a *app) jobListCommand() *cobra.Command {
 				return a.printOperations(list)
 			})
 		}}
-	cmd.Flags().StringVar(&repo, "repo", "", "only those of this repository")
+	cmd.Flags().StringVar(&repo, "repo", "", "only list jobs of this repository")
 	return cmd
 }
 
@@ -132,7 +132,7 @@ func (a *app) jobShowCommand() *cobra.Command {
 				return a.print(op, func() *table { return jobDetails(op) })
 			})
 		}}
-	cmd.Flags().BoolVar(&wait, "wait", false, "show the progress and return when the job has ended")
+	cmd.Flags().BoolVar(&wait, "wait", false, "show progress and wait for the job to finish")
 	return cmd
 }
 
@@ -173,9 +173,9 @@ func jobDetails(op *longrunningpb.Operation) *table {
 }
 
 func (a *app) jobCancelCommand() *cobra.Command {
-	return &cobra.Command{Use: "cancel JOB", Args: cobra.ExactArgs(1), Short: "End a job",
-		Long: "End a job. One that takes revisions in keeps what it has committed. A change of " +
-			"replicas undoes what it has done; it is refused once an old replica is being removed.",
+	return &cobra.Command{Use: "cancel JOB", Args: cobra.ExactArgs(1), Short: "Cancel a job",
+		Long: "Cancel a job. An ingest job keeps the revisions it has committed. A replica change is " +
+			"rolled back; it cannot be cancelled once removal of the old replica has begun.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				name := operationName(args[0])

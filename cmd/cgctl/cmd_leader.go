@@ -15,10 +15,10 @@ import (
 func (a *app) leaderCommand() *cobra.Command {
 	var to string
 	transfer := &cobra.Command{Use: "transfer <shard>|all|meta", Args: cobra.ExactArgs(1),
-		Short: "Have another node lead a shard or the meta group",
-		Long: "Have another node lead a shard, all shards or the meta group. Only a replica that " +
-			"votes, answers and has the log gets the lead; it keeps it for ten minutes at least. " +
-			"Writes wait for some milliseconds meanwhile.",
+		Short: "Transfer leadership of a shard or the meta group",
+		Long: "Transfer leadership of a shard, all shards or the meta group. The target must be a " +
+			"reachable, up-to-date voter. Automatic balancing leaves it in place for at least ten " +
+			"minutes. Writes pause for a few milliseconds.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				req, err := transferRequest(ctx, c, args[0], to)
@@ -35,8 +35,8 @@ func (a *app) leaderCommand() *cobra.Command {
 				return transferErrors(resp)
 			})
 		}}
-	transfer.Flags().StringVar(&to, "to", "", "the node that is to lead (default: any that can)")
-	return noun("leader", "Who leads the shards", transfer)
+	transfer.Flags().StringVar(&to, "to", "", "target node (default: any eligible voter)")
+	return noun("leader", "Manage shard leaders", transfer)
 }
 
 // transferRequest makes the request that the arguments stand for.
@@ -47,7 +47,7 @@ func transferRequest(ctx context.Context, c *codegraph.Client, which, to string)
 		id, err := strconv.ParseUint(which, 10, 64)
 		if err != nil {
 			return nil, usageError{fmt.Errorf(
-				"shard %q is neither a number nor \"all\" nor \"meta\"", which)}
+				"invalid shard %q: expected a number, \"all\" or \"meta\"", which)}
 		}
 		req.ShardIds = []uint64{id}
 	}
@@ -83,6 +83,7 @@ func transferErrors(resp *adminv1.TransferLeaderResponse) error {
 	if failed == 0 {
 		return nil
 	}
-	return graph.Errorf("", graph.KindConflict, "%d of %d groups did not move", failed,
+	return graph.Errorf("", graph.KindConflict, "leadership transfer failed for %d of %d groups",
+		failed,
 		len(resp.GetTransfers()))
 }

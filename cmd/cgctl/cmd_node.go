@@ -11,10 +11,10 @@ import (
 
 func (a *app) nodeForgetCommand() *cobra.Command {
 	return &cobra.Command{Use: "forget <node>", Args: cobra.ExactArgs(1),
-		Short: "Remove a dead node for good",
-		Long: "Remove a node for good that does not answer and has no replicas any more. Its id is " +
-			"refused from then on: to bring the machine back, empty its data directory.\n\nA node is " +
-			"named by its id or the beginning of it.",
+		Short: "Permanently remove a dead node",
+		Long: "Permanently remove a dead node that no longer holds replicas. Its id can never rejoin: " +
+			"to reuse the machine, empty its data directory.\n\nIdentify a node by its id or a " +
+			"unique prefix.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				nodes, err := c.Nodes(ctx)

@@ -17,8 +17,10 @@ func (a *app) queryCommand() *cobra.Command {
 	read := &a.read
 	var params []string
 	var file string
-	cmd := &cobra.Command{Use: "query ['CYPHER']", Short: "Ask in Cypher",
-		Long: "Ask in Cypher. The query is the argument, --file, or standard input.",
+	cmd := &cobra.Command{Use: "query ['CYPHER']", Short: "Run Cypher statements",
+		Long: "Run Cypher from the argument, --file or standard input (UTF-8 or UTF-16). Statements " +
+			"separated by semicolons run in order, each in its own transaction; the first error or " +
+			"partial result stops the run.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			query, err := a.queryText(args, file)
@@ -36,7 +38,7 @@ func (a *app) queryCommand() *cobra.Command {
 		}}
 	read.register(cmd)
 	cmd.Flags().StringArrayVar(&params, "param", nil,
-		"parameter name=value; the value is JSON, else a string")
+		"query parameter as name=value; parsed as JSON if valid, otherwise a string")
 	cmd.Flags().StringVarP(&file, "file", "f", "", "read the query from a file; - is standard input")
 	return cmd
 }
@@ -46,12 +48,12 @@ func (a *app) queryText(args []string, file string) (string, error) {
 	var err error
 	switch {
 	case len(args) == 1 && file != "":
-		return "", invalid("give the query or --file, not both")
+		return "", invalid("pass a query or --file, not both")
 	case len(args) == 1:
 		return args[0], nil
 	case file == "" || file == "-":
 		if f, ok := a.in.(*os.File); ok && file == "" && isTerminal(f) {
-			return "", invalid("there is no query").WithRemedy("`cgctl shell` reads them line by line")
+			return "", invalid("no query given").WithRemedy("pass one, or use `cgctl shell`")
 		}
 		text, err = io.ReadAll(a.in)
 	default:

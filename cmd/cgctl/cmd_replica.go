@@ -16,28 +16,23 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 )
 
-const replicaLong = `Replicas are changed by operators: the cluster carries one out step by step,
-also when the node that began it dies. Each shard has one at a time.
+const replicaLong = `Add, remove and replace replicas. Each change is a job that survives
+node failures; a shard runs one change at a time.
 
-A node whose data directory was lost or damaged: remove the directory and start the node again. It
-comes back as a new node, which "cgctl node list" shows beside the old one. Then
+To replace a dead node, start a node with an empty data directory, move the old
+node's replicas to it, wait until "cgctl job list" shows every change as done, and
+remove the old node with "cgctl node forget".
 
-  cgctl shard replica replace all <new node> --from <old node>
-
-and "cgctl job list" until every operator is done, and at last
-
-  cgctl node forget <old node>
-
-The cluster replaces by itself a replica that is found corrupt; the list says why.`
+Corrupt replicas are replaced automatically; "cgctl job list" shows the reason.`
 
 func (a *app) replicaCommand() *cobra.Command {
 	add := a.replicaChange(adminv1.ReplicaChange_REPLICA_CHANGE_ADD, "add",
-		"Give a node a replica of a shard")
+		"Add a replica on a node")
 	remove := a.replicaChange(adminv1.ReplicaChange_REPLICA_CHANGE_REMOVE, "remove",
-		"Take a node's replica of a shard away")
+		"Remove a replica from a node")
 	replace := a.replicaChange(adminv1.ReplicaChange_REPLICA_CHANGE_REPLACE, "replace",
-		"Give a node a replica in place of another node's, or anew")
-	c := noun("replica", "Add, remove and replace the replicas of shards", add, remove, replace)
+		"Move a replica to a node, or rebuild it in place")
+	c := noun("replica", "Add, remove and replace replicas", add, remove, replace)
 	c.Long = replicaLong
 	return c
 }
@@ -46,9 +41,9 @@ func (a *app) replicaChange(change adminv1.ReplicaChange, verb, short string) *c
 	var from string
 	cmd := &cobra.Command{Use: verb + " <shard>|meta|all <node>", Short: short,
 		Args: cobra.ExactArgs(2),
-		Long: short + ".\n\nA node is named by its id or the beginning of it; \"meta\" is the " +
-			"meta group, \"all\" means it and every shard for which this is to be done. The command " +
-			"returns once the operators have started; `cgctl job` lists, follows and cancels them.",
+		Long: short + ".\n\nIdentify a node by its id or a unique prefix. \"meta\" is the meta group; " +
+			"\"all\" is the meta group and every shard the change applies to. The command returns once " +
+			"the changes have started; follow or cancel them with `cgctl job`.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				reqs, err := changeRequests(ctx, c, change, args, from)
@@ -71,7 +66,7 @@ func (a *app) replicaChange(change adminv1.ReplicaChange, verb, short string) *c
 		}}
 	if change == adminv1.ReplicaChange_REPLICA_CHANGE_REPLACE {
 		cmd.Flags().StringVar(&from, "from", "",
-			"the node that loses its replica (default: the same, whose replica begins anew)")
+			"node to move the replica from (default: rebuild it on the same node)")
 	}
 	return cmd
 }
@@ -139,7 +134,7 @@ func shardsFor(ctx context.Context, c *codegraph.Client, arg string,
 	if arg != "all" {
 		id, err := strconv.ParseUint(arg, 10, 64)
 		if err != nil || id == metaGroup {
-			return nil, usageError{fmt.Errorf("shard %q is neither a number nor \"meta\" nor \"all\"",
+			return nil, usageError{fmt.Errorf("invalid shard %q: expected a number, \"meta\" or \"all\"",
 				arg)}
 		}
 		return []uint64{id}, nil
@@ -173,8 +168,8 @@ func nodeOf(nodes []*adminv1.Node, prefix string) (string, error) {
 		}
 	}
 	if len(found) != 1 {
-		return "", usageError{fmt.Errorf("%d nodes have an id that begins with %q; `cgctl node list` "+
-			"shows them", len(found), prefix)}
+		return "", usageError{fmt.Errorf("%d nodes match the id prefix %q; see `cgctl node list`",
+			len(found), prefix)}
 	}
 	return found[0], nil
 }

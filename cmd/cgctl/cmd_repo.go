@@ -21,7 +21,7 @@ import (
 )
 
 func (a *app) repoCommand() *cobra.Command {
-	return noun("repo", "The repositories in the graph", a.repoAddCommand(), a.repoSyncCommand(),
+	return noun("repo", "Manage repositories", a.repoAddCommand(), a.repoSyncCommand(),
 		a.repoListCommand(), a.repoShowCommand(), a.repoDeleteCommand(), a.repoExportCommand(),
 		a.repoAuditCommand())
 }
@@ -98,13 +98,13 @@ func repoDetails(r *adminv1.Repository) *table {
 		t.add("from", strings.TrimSpace(s.GetUrl()+" "+s.GetRef()))
 	}
 	if r.GetRevision() == "" && r.GetImporting() == "" {
-		t.add("revision", "none yet; `cgctl job list --repo "+r.GetName()+"` tells why")
+		t.add("revision", "none yet; `cgctl job list --repo "+r.GetName()+"` shows why")
 		return t
 	}
 	t.add("revision", r.GetRevision())
 	t.add("at", instant(r.GetTimestamp()))
 	t.add("revisions", r.GetRevisions())
-	t.add("files", fmt.Sprintf("%d, %d skipped, %d understood in part", r.GetFiles(),
+	t.add("files", fmt.Sprintf("%d, %d skipped, %d partially parsed", r.GetFiles(),
 		r.GetSkippedFiles(), r.GetPartialFiles()))
 	t.add("lines", r.GetLines())
 	t.add("vertices", r.GetVertices())
@@ -119,7 +119,7 @@ func repoDetails(r *adminv1.Repository) *table {
 		foreign = append(foreign, f.GetPackage()+" of "+f.GetRepo())
 	}
 	t.add("resolved against", orNone(inputs))
-	t.add("packages of others", orNone(foreign))
+	t.add("foreign packages", orNone(foreign))
 	if r.GetImporting() != "" {
 		since := time.UnixMilli(r.GetImportingSinceMillis()).UTC().Format(time.RFC3339)
 		t.add("importing", r.GetImporting()+" since "+since)
@@ -135,8 +135,8 @@ func orNone(list []string) string {
 }
 
 func (a *app) repoDeleteCommand() *cobra.Command {
-	return &cobra.Command{Use: "delete NAME", Short: "Remove all of a repository",
-		Long: "Remove all of a repository, forget where it comes from, and end its jobs.",
+	return &cobra.Command{Use: "delete NAME", Short: "Delete a repository",
+		Long: "Delete a repository's graph, unregister its source and cancel its jobs.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
@@ -178,8 +178,9 @@ func (a *app) deleteRepository(ctx context.Context, c *codegraph.Client, name st
 func (a *app) repoExportCommand() *cobra.Command {
 	read := &a.read
 	var format string
-	cmd := &cobra.Command{Use: "export NAME", Short: "Write all of a repository to standard output",
-		Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "export NAME",
+		Short: "Export a repository's vertices and edges to standard output",
+		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w, err := newExporter(format, a.out)
 			if err != nil {
@@ -197,8 +198,8 @@ func (a *app) repoExportCommand() *cobra.Command {
 			})
 		}}
 	f := cmd.Flags()
-	f.BoolVar(&read.strong, "strong", false, "see everything acknowledged before")
-	f.StringVar(&format, "format", "jsonl", "csv or jsonl")
+	f.BoolVar(&read.strong, "strong", false, "linearizable read: see every acknowledged write")
+	f.StringVar(&format, "format", "jsonl", "export format: csv or jsonl")
 	return cmd
 }
 
@@ -237,7 +238,7 @@ func newExporter(format string, out io.Writer) (exporter, error) {
 	case "csv":
 		return &csvLines{csv.NewWriter(buffered), buffered, false}, nil
 	}
-	return nil, invalid("export format %q is not known", format).WithRemedy("write csv or jsonl")
+	return nil, invalid("unknown export format %q", format).WithRemedy("use csv or jsonl")
 }
 
 // jsonLines writes one object a line: {"symbol": …} or {"edge": …}.

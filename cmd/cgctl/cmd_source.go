@@ -23,17 +23,18 @@ type orderFlags struct {
 
 func (o *orderFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Uint32Var(&o.history, "history", 0, "take the last so many first-parent commits in, oldest "+
+	f.Uint32Var(&o.history, "history", 0, "ingest this many recent first-parent commits, oldest "+
 		"first, and keep them readable with --as-of")
-	f.BoolVar(&o.wait, "wait", false, "show the progress and return when the job has ended")
+	f.BoolVar(&o.wait, "wait", false, "show progress and wait for the job to finish")
 }
 
 func (a *app) repoAddCommand() *cobra.Command {
 	var order orderFlags
 	req := &adminv1.AddJobRequest{Source: &adminv1.Source{}}
-	cmd := &cobra.Command{Use: "add URL|PATH", Short: "Have a repository taken in by the cluster",
-		Long: "Say where a repository comes from, a git URL or a path on this machine, and queue a " +
-			"job that takes it in. Workers beside the nodes do that; `cgctl repo sync` repeats it.",
+	cmd := &cobra.Command{Use: "add URL|PATH",
+		Short: "Register a git repository and queue an ingest job",
+		Long: "Register a git URL or local path and queue a job to ingest it. The cluster's workers " +
+			"run the job. Use `cgctl repo sync` to ingest later commits.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := describeSource(cmd.Context(), req, args[0]); err != nil {
@@ -43,21 +44,22 @@ func (a *app) repoAddCommand() *cobra.Command {
 		}}
 	order.register(cmd)
 	f := cmd.Flags()
-	f.StringVar(&req.Repo, "name", "", "name of the repository (default: from the URL or the path)")
-	f.StringVar(&req.Source.Ref, "ref", "", "branch or tag to take in (default: the source's HEAD)")
-	f.StringVar(&req.Source.CredentialsFile, "credentials", "", "file on the machines of the "+
-		"workers: lines as https://USER:PASSWORD@HOST, or the private key for ssh")
+	f.StringVar(&req.Repo, "name", "", "repository name (default: from the URL or path)")
+	f.StringVar(&req.Source.Ref, "ref", "", "branch or tag to ingest (default: the source's HEAD)")
+	f.StringVar(&req.Source.CredentialsFile, "credentials", "",
+		"file on the worker machines with https://USER:PASSWORD@HOST lines or an SSH private key")
 	f.BoolVar(&req.Replace, "replace", false,
-		"take the name even if it has another source, or nothing in common with what is stored")
+		"reuse the name even if it belongs to another source or an unrelated repository")
 	return cmd
 }
 
 func (a *app) repoSyncCommand() *cobra.Command {
 	var order orderFlags
 	req := &adminv1.AddJobRequest{}
-	cmd := &cobra.Command{Use: "sync NAME [REVISION]", Short: "Have a repository taken in again",
-		Long: "Queue a job that takes the current state of a repository in, or the revision named: a " +
-			"branch, a tag, a commit. A revision that is current already is left alone.",
+	cmd := &cobra.Command{Use: "sync NAME [REVISION]",
+		Short: "Queue a job to update a registered repository",
+		Long: "Queue a job to ingest the latest commit of a registered repository, or the given " +
+			"branch, tag or commit. Nothing is written if that revision is already current.",
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if req.Repo = args[0]; len(args) == 2 {
@@ -67,7 +69,7 @@ func (a *app) repoSyncCommand() *cobra.Command {
 		}}
 	order.register(cmd)
 	cmd.Flags().BoolVar(&req.Rewind, "rewind", false,
-		"take the revision in even if it does not descend from the current one")
+		"allow a revision that does not descend from the current one")
 	return cmd
 }
 
@@ -86,7 +88,7 @@ func describeSource(ctx context.Context, req *adminv1.AddJobRequest, arg string)
 	defer project.Close()
 	if _, err := os.Stat(filepath.Join(project.Root, ".git")); err != nil || project.Commit == "" {
 		return invalid("%s is not the root of a git repository with a commit", arg).
-			WithRemedy("`cgctl ingest %s` takes any directory in", arg)
+			WithRemedy("use `cgctl ingest %s` for a plain directory", arg)
 	}
 	req.Source.Url = project.Root
 	req.Repo = cmp.Or(req.GetRepo(), project.Name)
@@ -109,6 +111,6 @@ func (a *app) order(cmd *cobra.Command, req *adminv1.AddJobRequest, o orderFlags
 	if o.wait {
 		return a.follow(cmd.Context(), job.GetOperation())
 	}
-	fmt.Fprintf(a.err, "# `cgctl job show %d --wait` follows it\n", job.GetId())
+	fmt.Fprintf(a.err, "# follow it with `cgctl job show %d --wait`\n", job.GetId())
 	return a.print(job, func() *table { return jobTable(job) })
 }

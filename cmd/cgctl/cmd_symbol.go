@@ -15,7 +15,7 @@ import (
 
 const refHelp = `
 
-SYMBOL is a symbol key, a qualified name or the end of one (Scheduler.scheduleOne), or path:line.`
+SYMBOL is a symbol key, a qualified name or a suffix of one (Scheduler.scheduleOne), or path:line.`
 
 // place is where a symbol stands.
 func place(s *queryv1.Symbol) string {
@@ -174,8 +174,8 @@ func symbolDetails(s *queryv1.Symbol) *table {
 
 func (a *app) callersCommand() *cobra.Command {
 	read := &a.read
-	cmd := &cobra.Command{Use: "callers SYMBOL", Short: "Who calls a symbol, and where",
-		Long: "Who calls a symbol, and where." + refHelp, Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "callers SYMBOL", Short: "List the callers of a symbol",
+		Long: "List the callers of a symbol, with call sites." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callers(ctx, &queryv1.CallersRequest{Ref: read.ref(args[0]),
@@ -194,8 +194,9 @@ func (a *app) callersCommand() *cobra.Command {
 
 func (a *app) calleesCommand() *cobra.Command {
 	read := &a.read
-	cmd := &cobra.Command{Use: "callees SYMBOL", Short: "What a symbol calls, and where",
-		Long: "What a symbol calls, and where." + refHelp, Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "callees SYMBOL", Short: "List the symbols that a symbol calls",
+		Long: "List the symbols that a symbol calls, with " +
+			"call sites." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callees(ctx, &queryv1.CalleesRequest{Ref: read.ref(args[0]),
@@ -216,8 +217,8 @@ func (a *app) neighborsCommand() *cobra.Command {
 	read := &a.read
 	var types []string
 	var direction string
-	cmd := &cobra.Command{Use: "neighbors SYMBOL", Short: "The edges of a symbol",
-		Long: "The edges of a symbol." + refHelp, Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "neighbors SYMBOL", Short: "List the edges of a symbol",
+		Long: "List the edges of a symbol." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			towards, err := parseDirection(direction)
 			if err != nil {
@@ -236,7 +237,7 @@ func (a *app) neighborsCommand() *cobra.Command {
 		}}
 	read.registerRepo(cmd)
 	cmd.Flags().StringSliceVar(&types, "type", nil, "only edges of these types, e.g. CALLS")
-	cmd.Flags().StringVar(&direction, "direction", "both", "in, out or both")
+	cmd.Flags().StringVar(&direction, "direction", "both", "edge direction: in, out or both")
 	return cmd
 }
 
@@ -257,14 +258,14 @@ func parseDirection(s string) (queryv1.Direction, error) {
 	case "out":
 		return queryv1.Direction_DIRECTION_OUT, nil
 	}
-	return 0, invalid("direction %q is not known", s).WithRemedy("write in, out or both")
+	return 0, invalid("unknown direction %q", s).WithRemedy("use in, out or both")
 }
 
 func (a *app) impactCommand() *cobra.Command {
 	read := &a.read
 	var depth uint32
-	cmd := &cobra.Command{Use: "impact SYMBOL", Short: "What a change of a symbol may affect",
-		Long: "What a change of a symbol may affect, nearest first." + refHelp,
+	cmd := &cobra.Command{Use: "impact SYMBOL", Short: "List the symbols that a change may affect",
+		Long: "List the symbols that a change to SYMBOL may affect, nearest first." + refHelp,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
@@ -279,6 +280,6 @@ func (a *app) impactCommand() *cobra.Command {
 			})
 		}}
 	read.registerRepo(cmd)
-	cmd.Flags().Uint32Var(&depth, "depth", 0, "most hops (default 5, at most 20)")
+	cmd.Flags().Uint32Var(&depth, "depth", 0, "maximum number of hops (default 5, at most 20)")
 	return cmd
 }

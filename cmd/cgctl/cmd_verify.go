@@ -15,15 +15,15 @@ import (
 func (a *app) verifyCommand() *cobra.Command {
 	return &cobra.Command{Use: "verify <shard>...|all", Args: cobra.MinimumNArgs(1),
 		Short: "Compare the replicas of shards",
-		Long: "Compare the replicas of shards, each at one index of its log, while they serve. The " +
-			"cluster does so by itself every hour. A replica that differs from the majority is taken " +
-			"out of service and replaced; see \"cgctl job list\".",
+		Long: "Compare the replicas of each shard at the same log index, without interrupting " +
+			"service. The cluster also does this every hour. A replica that differs from the majority " +
+			"is taken out of service and replaced; see \"cgctl job list\".",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			req := &adminv1.VerifyShardsRequest{AllShards: len(args) == 1 && args[0] == "all"}
 			for _, arg := range args {
 				id, err := strconv.ParseUint(arg, 10, 64)
 				if err != nil && !req.GetAllShards() {
-					return usageError{fmt.Errorf("shard %q is neither a number nor \"all\"", arg)}
+					return usageError{fmt.Errorf("invalid shard %q: expected a number or \"all\"", arg)}
 				}
 				req.ShardIds = append(req.ShardIds, id)
 			}
@@ -51,7 +51,7 @@ func verifyTable(resp *adminv1.VerifyShardsResponse) *table {
 			found := "same"
 			switch {
 			case r.GetDiverged():
-				found = "differs; it is replaced"
+				found = "differs; being replaced"
 			case r.GetError() != "":
 				found = "unknown: " + r.GetError()
 			}

@@ -18,10 +18,10 @@ import (
 
 func (a *app) watchCommand() *cobra.Command {
 	w := watch{app: a}
-	cmd := &cobra.Command{Use: "watch [PATH]", Short: "Take every file in as it is saved",
-		Long: "Take the repository at PATH (default: this directory) in, and after that every file as " +
-			"it is saved, until stopped. A line for each save says what was resolved and written. What " +
-			"the files say to each other stays in memory: 0.8 GB for 1.8 million lines of Go.",
+	cmd := &cobra.Command{Use: "watch [PATH]", Short: "Ingest files as they are saved",
+		Long: "Ingest the working tree at PATH (default: the current directory), then ingest each " +
+			"file as it is saved and print a line per update. Resolution state stays in memory: about " +
+			"0.8 GB for 1.8 million lines of Go.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w.path = "."
@@ -33,7 +33,7 @@ func (a *app) watchCommand() *cobra.Command {
 				return w.run(ctx)
 			})
 		}}
-	cmd.Flags().StringVar(&w.name, "name", "", "name of the repository (default: as for ingest)")
+	cmd.Flags().StringVar(&w.name, "name", "", "repository name (default: as for ingest)")
 	return cmd
 }
 
@@ -62,7 +62,7 @@ func (w *watch) run(ctx context.Context) error {
 	if err := w.whole(ctx, &saves.Batch{First: time.Now()}); err != nil {
 		return err
 	}
-	fmt.Fprintln(w.app.err, "# watching; Ctrl-C ends it")
+	fmt.Fprintln(w.app.err, "# watching; press Ctrl-C to stop")
 	for {
 		b, err := w.events.Next(ctx)
 		if err != nil {
@@ -93,7 +93,7 @@ func (w *watch) take(ctx context.Context, b *saves.Batch) (err error) {
 		if ctx.Err() != nil || !passes(err) && graph.ReasonOf(err) != graph.ReasonLocked {
 			return err
 		}
-		fmt.Fprintf(w.app.err, "# not yet taken in: %v\n", err)
+		fmt.Fprintf(w.app.err, "# ingest failed, retrying: %v\n", err)
 		pause(ctx, lookAgain)
 		err = nil
 	}
@@ -104,7 +104,8 @@ func (w *watch) take(ctx context.Context, b *saves.Batch) (err error) {
 func (w *watch) close() {
 	if w.last != nil {
 		if err := w.state.Remember(w.last.memory, w.last.repo, w.last.at); err != nil {
-			fmt.Fprintf(w.app.err, "# the next ingest has to read everything anew: %v\n", err)
+			fmt.Fprintf(w.app.err,
+				"# cannot save incremental state; the next ingest will read every file: %v\n", err)
 		}
 		w.last.memory.Close()
 	}
@@ -308,7 +309,7 @@ func (l *savedLine) String() string {
 	}
 	s := fmt.Sprintf("%s: %d files resolved, %d rows, %.0f ms", what, l.Files, l.Rows, l.Millis)
 	if len(l.Changed) > 0 {
-		s += fmt.Sprintf("; changed for others: %s (%d files depend on it)", listed(l.Changed, most),
+		s += fmt.Sprintf("; changed exports: %s (%d dependent files)", listed(l.Changed, most),
 			l.Dependents)
 	}
 	for _, g := range l.Gaps {

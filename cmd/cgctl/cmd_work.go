@@ -29,20 +29,21 @@ type workFlags struct {
 
 func (a *app) jobWorkCommand() *cobra.Command {
 	var w workFlags
-	cmd := &cobra.Command{Use: "work", Short: "Do jobs, one after the other, until stopped",
-		Long: "Take jobs from the cluster and do them: clone or update a repository in a directory " +
-			"of its own, read it, bring it in. Nodes run such workers by themselves (--workers of " +
-			"codegraphd); more of them may run anywhere.",
+	cmd := &cobra.Command{Use: "work", Short: "Run an ingest worker",
+		Long: "Run queued ingest jobs one at a time: clone or fetch the repository, then ingest it. " +
+			"Nodes start their own workers (codegraphd --workers); additional workers can run on any " +
+			"machine.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.work(cmd.Context(), w) }}
 	f := cmd.Flags()
-	f.StringVar(&w.cache, "cache", "", "directory of this worker's clones (default: in the user's "+
-		"cache directory)")
-	f.DurationVar(&w.idle, "idle", 0, "end after so long without a job (default: never)")
-	f.Int64Var(&w.memory, "memory-mib", 0, "memory that it aims at; a little above twice as much it "+
-		"ends (default: no limit)")
-	f.Int64Var(&w.maxSize, "max-size-mib", 0, "size of a repository that is refused (default: 16384)")
-	f.BoolVar(&w.untilEOF, "until-eof", false, "end when the standard input does")
+	f.StringVar(&w.cache, "cache", "",
+		"directory for this worker's clones (default: in the user cache directory)")
+	f.DurationVar(&w.idle, "idle", 0, "exit after this long without a job (default: never)")
+	f.Int64Var(&w.memory, "memory-mib", 0, "soft memory limit, in MiB or with a unit; the worker "+
+		"exits at about twice this value (default: no limit)")
+	f.Int64Var(&w.maxSize, "max-size-mib", 0,
+		"maximum repository size, in MiB or with a unit (default: 16GiB)")
+	f.BoolVar(&w.untilEOF, "until-eof", false, "exit when standard input is closed")
 	return cmd
 }
 
@@ -61,7 +62,7 @@ func (a *app) work(ctx context.Context, f workFlags) error {
 	if f.cache == "" {
 		dir, err := os.UserCacheDir()
 		if err != nil {
-			return invalid("there is no place for clones: %w", err).WithRemedy("give --cache")
+			return invalid("no cache directory for clones: %w", err).WithRemedy("set --cache")
 		}
 		f.cache = filepath.Join(dir, "codegraph", "worker")
 	}
@@ -96,7 +97,7 @@ func limitMemory(limit int64) error {
 	most := uint64(2*limit + besideHeap)
 	err := syscall.Setrlimit(syscall.RLIMIT_DATA, &syscall.Rlimit{Cur: most, Max: most})
 	if err != nil {
-		return graph.Errorf("", graph.KindInvalid, "limit of memory: %w", err)
+		return graph.Errorf("", graph.KindInvalid, "cannot set the memory limit: %w", err)
 	}
 	return nil
 }

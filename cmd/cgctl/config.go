@@ -83,7 +83,7 @@ func loadConfig(path string) (*config, error) {
 
 func (c *config) save() error {
 	if c.path == "" {
-		return graph.Errorf("", graph.KindInvalid, "there is no place for a configuration file").
+		return graph.Errorf("", graph.KindInvalid, "cannot locate the configuration file").
 			WithRemedy("set CGCTL_CONFIG or HOME")
 	}
 	b, err := yaml.Marshal(c)
@@ -131,7 +131,7 @@ func (c *config) named(name string) (namedContext, error) {
 		}
 		e := invalid("there is no context %q in %s", name, c.path).WithRemedy("%s", have)
 		if asked == "" {
-			e.Remedy += "; name another current_context"
+			e.Remedy += "; change current_context"
 		}
 		return namedContext{}, e
 	}

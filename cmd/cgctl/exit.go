@@ -110,7 +110,7 @@ func (a *app) explain(err error) {
 // remedy is what the user can do.
 func (a *app) remedy(e *graph.Error, answer *codegraph.Error) string {
 	if e.Remedy == "" && e.Kind == graph.KindUnavailable && answer != nil && answer.Detail == nil {
-		return "`cgctl dev up` starts a cluster on this machine; --address names another one"
+		return "start a local cluster with `cgctl dev up`, or set --address"
 	}
 	return e.Remedy
 }

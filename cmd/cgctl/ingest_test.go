@@ -65,7 +65,7 @@ func TestIngestIndex(t *testing.T) {
 	env := map[string]string{"CGCTL_ADDRESS": serve(t, &fakeNode{}, f)}
 	dir := project(t)
 	_, errOut, code := invocation{env: env}.run("ingest", dir, "--scip", dir+"/main.go")
-	if code == 0 || f.opened != nil || !strings.Contains(errOut, "is not a whole SCIP index") {
+	if code == 0 || f.opened != nil || !strings.Contains(errOut, "is not a valid SCIP index") {
 		t.Errorf("exit %d: %s", code, errOut)
 	}
 	out, errOut, code := invocation{env: env}.run("ingest", dir, "--scip", name, "--scip", name)
@@ -74,7 +74,7 @@ func TestIngestIndex(t *testing.T) {
 			t.Errorf("no %q in %s", want, out)
 		}
 	}
-	if code != 0 || !strings.Contains(errOut, `"gone.go" is left out: its file is not in the tree`) {
+	if code != 0 || !strings.Contains(errOut, `skipped "gone.go": its file is not in the tree`) {
 		t.Errorf("exit %d: %s", code, errOut)
 	}
 }

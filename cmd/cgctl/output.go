@@ -24,7 +24,7 @@ func checkOutput(format string) error {
 	case formatTable, formatJSON, formatYAML:
 		return nil
 	}
-	return invalid("output format %q is not known", format).WithRemedy("write table, json or yaml")
+	return invalid("unknown output format %q", format).WithRemedy("use table, json or yaml")
 }
 
 // table is rows of text in aligned columns.

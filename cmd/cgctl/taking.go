@@ -45,7 +45,7 @@ func (a *app) openStateIn(dir, root string) *ingest.State {
 	}
 	s, err := ingest.OpenState(dir, root)
 	if err != nil {
-		fmt.Fprintf(a.err, "# everything is read anew: %v\n", err)
+		fmt.Fprintf(a.err, "# incremental state unavailable, reading every file: %v\n", err)
 		return nil
 	}
 	return s
@@ -131,7 +131,8 @@ func (a *app) takeIn(ctx context.Context, c *codegraph.Client, project *ingest.P
 		t.state = nil
 	}
 	if err := t.state.Remember(report.Memory, im.RepoID(), at); err != nil {
-		fmt.Fprintf(a.err, "# the next ingest has to read everything anew: %v\n", err)
+		fmt.Fprintf(a.err, "# cannot save incremental state; the next ingest will read every file: %v\n",
+			err)
 	}
 	a.awaitReads(ctx, c, uint64(at))
 	return &taken{im, report, stats, at}, nil
@@ -157,7 +158,8 @@ func (a *app) readFiles(ctx context.Context, im *codegraph.Import, project *inge
 	foreign := map[codegraph.Package]bool{}
 	for _, p := range im.Foreign() {
 		foreign[p] = true
-		fmt.Fprintf(a.err, "# package %s %s belongs to another repository; its symbols keep apart\n",
+		fmt.Fprintf(a.err,
+			"# package %s %s belongs to another repository; its symbols are stored separately\n",
 			p.Manager, p.Name)
 	}
 	return ingest.Run(ctx, project, ingest.Options{Repo: im.RepoID(), Workers: t.workers,

@@ -53,7 +53,7 @@ func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {
 		fmt.Fprintln(a.err, "# warning: "+text)
 	}
 	for _, l := range t.GetLate() {
-		fmt.Fprintf(a.err, "# late: shard %d, of which nothing new was heard for %s: %s\n",
+		fmt.Fprintf(a.err, "# late: shard %d has reported no progress for %s: %s\n",
 			l.GetShardId(), elapsed(1000*l.GetAgeMillis()), l.GetCause())
 	}
 	return err
@@ -141,7 +141,7 @@ func gapText(g *queryv1.Gap) string {
 		text += ": " + g.GetDetail()
 	}
 	if g.GetPartial() {
-		text += "; the answer is cut"
+		text += "; the result is truncated"
 	}
 	return text
 }

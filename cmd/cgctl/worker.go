@@ -68,7 +68,7 @@ func (w *worker) do(ctx context.Context, job *adminv1.Job) {
 	case ctx.Err() != nil: // this worker is to stop
 		end.State, end.Note = adminv1.JobState_JOB_STATE_QUEUED, ""
 	case lost != nil:
-		w.log(job, "given up: %v", lost)
+		w.log(job, "abandoned: %v", lost)
 		return
 	case err != nil:
 		end.State, end.Note = adminv1.JobState_JOB_STATE_FAILED, plainText(err.Error())
@@ -78,7 +78,7 @@ func (w *worker) do(ctx context.Context, job *adminv1.Job) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewWithin)
 	defer cancel()
 	if err := w.client.EndJob(ctx, end); err != nil { // its lease ends; who gets it finds it done
-		w.log(job, "the cluster was not told: %v", err)
+		w.log(job, "cannot report the result to the cluster: %v", err)
 	}
 }
 
@@ -187,7 +187,7 @@ func summary(job *adminv1.Job, done int, target string) string {
 	case done > 1:
 		return fmt.Sprintf("%d revisions, at %s", done, shortRevision(target))
 	case job.GetHistory() > 1 && !job.GetRewind():
-		return shortRevision(target) + " is current already; --rewind takes what was before it in"
+		return shortRevision(target) + " is current already; use --rewind to ingest earlier commits"
 	}
 	return shortRevision(target) + " is current already"
 }
@@ -226,7 +226,7 @@ func remaining(stored *adminv1.Repository, job *adminv1.Job, line []string,
 	}
 	return nil, graph.Errorf("", graph.KindConflict, "%s does not descend from %s, the current "+
 		"revision of repository %s", shortRevision(line[len(line)-1]), shortRevision(current),
-		stored.GetName()).WithRemedy("`cgctl repo sync %s --rewind` takes it in all the same",
+		stored.GetName()).WithRemedy("use `cgctl repo sync %s --rewind` to ingest it anyway",
 		stored.GetName())
 }
 

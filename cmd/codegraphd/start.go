@@ -51,22 +51,22 @@ type command struct {
 }
 
 func (c *command) root() *cobra.Command {
-	root := &cobra.Command{Use: "codegraphd", Short: "one node of a codegraph cluster",
+	root := &cobra.Command{Use: "codegraphd", Short: "Run a node of a codegraph cluster",
 		SilenceUsage: true, SilenceErrors: true}
 	root.AddCommand(c.startCommand(), c.devCommand(), versionCommand())
 	return root
 }
 
 func versionCommand() *cobra.Command {
-	return &cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
+	return &cobra.Command{Use: "version", Short: "Print the version", Args: cobra.NoArgs,
 		Run: func(cmd *cobra.Command, _ []string) { fmt.Fprintln(cmd.OutOrStdout(), version) }}
 }
 
 func (c *command) startCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "start", Short: "run a node", Args: cobra.NoArgs,
-		Long: "Runs a node until SIGTERM or SIGINT. Every flag is also a key of the YAML file\n" +
-			"given by --config and an environment variable (CODEGRAPH_DATA_DIR for --data-dir);\n" +
-			"the flag wins over the environment, that over the file."}
+	cmd := &cobra.Command{Use: "start", Short: "Run a node", Args: cobra.NoArgs,
+		Long: "Run a node until SIGTERM or SIGINT. Every flag is also a key in the YAML file\ngiven " +
+			"by --config and an environment variable (CODEGRAPH_DATA_DIR for --data-dir).\nFlags " +
+			"override the environment, which overrides the file."}
 	addSettings(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return c.start(given(cmd)) }
 	return cmd
@@ -95,7 +95,7 @@ func given(cmd *cobra.Command) map[string]string {
 
 // devCommand runs a single node on loopback; its data stays in a directory of the user.
 func (c *command) devCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "dev", Short: "run a single node that needs no setting",
+	cmd := &cobra.Command{Use: "dev", Short: "Run a single-node cluster with default settings",
 		Args: cobra.NoArgs}
 	addSettings(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -104,7 +104,7 @@ func (c *command) devCommand() *cobra.Command {
 			dir, err := os.UserCacheDir()
 			if err != nil {
 				return graph.Errorf("codegraphd.dev", graph.KindInvalid, "no data directory: %w", err).
-					WithRemedy("give --data-dir")
+					WithRemedy("set --data-dir")
 			}
 			flags["data-dir"] = filepath.Join(dir, "codegraph", "dev")
 			fmt.Fprintf(c.stderr, "data directory: %s\n", flags["data-dir"])

@@ -52,8 +52,9 @@ func startWorkers(program string, opts settings.Options,
 	count := opts.Workers
 	switch {
 	case count > 0 && missing != nil:
-		return nil, graph.Errorf("codegraphd.workers", graph.KindInvalid, "no program for workers: %w",
-			missing).WithRemedy("put cgctl beside codegraphd, or give --workers 0")
+		return nil, graph.Errorf("codegraphd.workers", graph.KindInvalid,
+			"cannot find cgctl to run ingest workers: %w",
+			missing).WithRemedy("install cgctl in the same directory as codegraphd, or set --workers 0")
 	case count < 0 && missing == nil:
 		count = 1
 	}

@@ -95,7 +95,7 @@ func Open(dir string, opts Options) (*Cache, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		lock.Close()
 		return nil, graph.Errorf(op, graph.KindConflict, "another worker uses the clones in %s", dir).
-			WithRemedy("give each worker a directory of its own")
+			WithRemedy("give each worker its own --cache")
 	}
 	if err := os.WriteFile(filepath.Join(dir, configFile), []byte(config), filePerm); err != nil {
 		lock.Close()

@@ -83,7 +83,7 @@ func (k *Clone) run(ctx context.Context, out, said io.Writer, args ...string) er
 	case cause != nil:
 		return cause
 	case errors.Is(err, exec.ErrNotFound):
-		return graph.Errorf(op, graph.KindUnavailable, "there is no git program on this machine").
+		return graph.Errorf(op, graph.KindUnavailable, "git is not installed on this machine").
 			WithRemedy("install git where workers run")
 	}
 	return &gitError{args[0], tail.String(), err}

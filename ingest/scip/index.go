@@ -57,7 +57,7 @@ func Open(name string) (*Index, error) {
 	const op = "scip.Open"
 	f, err := os.Open(name)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, graph.Errorf(op, graph.KindNotFound, "index %s is not there", name)
+		return nil, graph.Errorf(op, graph.KindNotFound, "index %s does not exist", name)
 	}
 	if err != nil {
 		return nil, graph.Errorf(op, graph.KindForbidden, "index %s cannot be read: %w", name, err)
@@ -72,8 +72,8 @@ func Open(name string) (*Index, error) {
 	}
 	if err != nil {
 		f.Close()
-		return nil, graph.Errorf(op, graph.KindInvalid, "%s is not a whole SCIP index: %w", name, err).
-			WithRemedy("write it again with the indexer of the language")
+		return nil, graph.Errorf(op, graph.KindInvalid, "%s is not a valid SCIP index: %w", name, err).
+			WithRemedy("regenerate it with the language's indexer")
 	}
 	return ix, nil
 }
@@ -116,7 +116,7 @@ func (ix *Index) scan(size int64) error {
 		}
 	}
 	if !described {
-		return errors.New("it does not say what wrote it")
+		return errors.New("it has no tool metadata")
 	}
 	return nil
 }
@@ -215,7 +215,7 @@ func (r *frames) next(end int64) (frame, error) {
 		}
 		f.size = int64(n)
 	default:
-		err = fmt.Errorf("byte %d is no field", r.at)
+		err = fmt.Errorf("invalid field at byte %d", r.at)
 	}
 	if err == nil && (number < 1 || f.size > end-r.at) {
 		err = errCut
@@ -227,7 +227,7 @@ func (r *frames) next(end int64) (frame, error) {
 // take returns the contents of a field that has just begun.
 func (r *frames) take(f frame, most int64) ([]byte, error) {
 	if f.size > most {
-		return nil, fmt.Errorf("a field of %d bytes is larger than it can be", f.size)
+		return nil, fmt.Errorf("a field of %d bytes is too large", f.size)
 	}
 	b := make([]byte, f.size)
 	n, err := io.ReadFull(r.r, b)

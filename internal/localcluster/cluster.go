@@ -247,7 +247,7 @@ func (c *Cluster) nodeStatus(ctx context.Context, i int) NodeStatus {
 		Log: c.LogFile(i)}
 	s.Running = s.PID != 0
 	if !s.Running {
-		s.Problems = []string{"does not run"}
+		s.Problems = []string{"not running"}
 		return s
 	}
 	s.Ready, s.Problems = c.ready(ctx, i)
@@ -296,13 +296,13 @@ func (c *Cluster) WaitNodeReady(ctx context.Context, i int) error {
 			return nil
 		}
 		if !c.between(i) && c.PID(i) == 0 {
-			return graph.Errorf("localcluster", graph.KindUnavailable, "node %d ended; %s says:\n%s",
+			return graph.Errorf("localcluster", graph.KindUnavailable, "node %d exited; end of %s:\n%s",
 				i+1, c.LogFile(i), c.tail(i))
 		}
 		select {
 		case <-ctx.Done():
 			return graph.Errorf("localcluster", graph.KindDeadline,
-				"node %d is not ready in time: %s; its log is %s", i+1, strings.Join(problems, "; "),
+				"node %d did not become ready in time: %s; see %s", i+1, strings.Join(problems, "; "),
 				c.LogFile(i))
 		case <-tick.C:
 		}

@@ -42,7 +42,8 @@ func (o Options) withDefaults() (Options, error) {
 			maxNodes)
 	}
 	if o.TLS && o.Insecure {
-		return o, graph.Errorf("localcluster", graph.KindInvalid, "TLS and insecure exclude each other")
+		return o, graph.Errorf("localcluster", graph.KindInvalid,
+			"TLS and insecure are mutually exclusive")
 	}
 	if len(o.Hosts) > 0 && (len(o.Hosts) != o.Nodes || o.BasePort != 0) {
 		return o, graph.Errorf("localcluster", graph.KindInvalid,
@@ -50,7 +51,7 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	if last := o.BasePort + 10*(o.Nodes-1) + 3; o.BasePort < 0 || last > 65535 {
 		return o, graph.Errorf("localcluster", graph.KindInvalid,
-			"there are no ports from %d to %d", o.BasePort, last)
+			"invalid port range %d to %d", o.BasePort, last)
 	}
 	var err error
 	if o.Binary == "" {
@@ -80,7 +81,8 @@ func FindBinary() (string, error) {
 	path, err := exec.LookPath("codegraphd")
 	if err != nil {
 		return "", graph.Errorf("localcluster", graph.KindNotFound,
-			"codegraphd is neither beside this program nor in PATH").WithRemedy("`make build` makes both")
+			"codegraphd not found in this program's directory or in PATH").WithRemedy(
+			"install both commands, or run `make build`")
 	}
 	return filepath.Abs(path)
 }

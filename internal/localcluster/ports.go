@@ -112,9 +112,9 @@ func loopbackAddr(port int) string { return net.JoinHostPort(loopback, strconv.I
 
 // taken says who has a port.
 func taken(port int) error {
-	e := graph.Errorf("localcluster", graph.KindConflict, "port %d is taken by %s", port,
+	e := graph.Errorf("localcluster", graph.KindConflict, "port %d is in use by %s", port,
 		portOwner(port))
-	return e.WithRemedy("end that process, or choose others with --base-port")
+	return e.WithRemedy("stop that process, or choose other ports with --base-port")
 }
 
 // portOwner names the process that listens on a port of this machine.

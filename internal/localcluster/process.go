@@ -158,7 +158,7 @@ func (c *Cluster) ExitCode(ctx context.Context, i int) (int, error) {
 	case <-e.done:
 		return e.code, nil
 	case <-ctx.Done():
-		return 0, graph.Errorf("localcluster", graph.KindDeadline, "node %d did not end", i+1)
+		return 0, graph.Errorf("localcluster", graph.KindDeadline, "node %d did not exit", i+1)
 	}
 }
 
@@ -166,7 +166,7 @@ func (c *Cluster) ExitCode(ctx context.Context, i int) (int, error) {
 func (c *Cluster) Signal(i int, sig syscall.Signal) error {
 	pid := c.PID(i)
 	if pid == 0 {
-		return graph.Errorf("localcluster", graph.KindNotFound, "node %d does not run", i+1)
+		return graph.Errorf("localcluster", graph.KindNotFound, "node %d is not running", i+1)
 	}
 	return syscall.Kill(pid, sig)
 }
@@ -268,7 +268,7 @@ func (c *Cluster) waitGone(ctx context.Context, i int) error {
 	for c.PID(i) != 0 || c.between(i) {
 		select {
 		case <-ctx.Done():
-			return graph.Errorf("localcluster", graph.KindDeadline, "node %d did not end", i+1)
+			return graph.Errorf("localcluster", graph.KindDeadline, "node %d did not exit", i+1)
 		case <-tick.C:
 		}
 	}

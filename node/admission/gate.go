@@ -95,9 +95,10 @@ func (g *Gate) Enter(ctx context.Context, who string, p Priority) error {
 	if ctx.Err() == context.DeadlineExceeded {
 		kind = graph.KindDeadline
 	}
-	return graph.Errorf(op, kind, "the request waited for its turn until its time was over: "+
-		"%d run and %d wait on this node", g.running, len(g.waiting)).
-		WithReason(graph.ReasonOverloaded).WithRemedy("ask another node, or later")
+	return graph.Errorf(op, kind,
+		"the request timed out in the queue: %d running and %d waiting on this node",
+		g.running, len(g.waiting)).
+		WithReason(graph.ReasonOverloaded).WithRemedy("retry later or on another node")
 }
 
 // free tells whether a request may run at once. The last eighth is not for low priority. The
@@ -127,7 +128,7 @@ func (g *Gate) queue(w *waiter) error {
 	if most := g.bounds.Waiting / 2; same >= max(most, 1) {
 		return graph.Errorf(op, graph.KindLimit, "%s has %d requests running and %d waiting on this "+
 			"node", w.who, g.of[w.who], same).WithReason(graph.ReasonPrincipal).
-			WithRemedy("ask less at a time")
+			WithRemedy("send fewer concurrent requests")
 	}
 	if len(g.waiting) >= g.bounds.Waiting {
 		last := g.least()
@@ -154,9 +155,10 @@ func (g *Gate) least() int {
 }
 
 func (g *Gate) overloaded() error {
-	return graph.Errorf(op, graph.KindUnavailable, "this node has too much to do: %d requests run, "+
-		"%d wait", g.running, len(g.waiting)).WithReason(graph.ReasonOverloaded).
-		WithRemedy("ask another node, or later")
+	return graph.Errorf(op, graph.KindUnavailable,
+		"this node is overloaded: %d requests running, %d waiting",
+		g.running, len(g.waiting)).WithReason(graph.ReasonOverloaded).
+		WithRemedy("retry later or on another node")
 }
 
 // Leave ends a request that Enter let through, and gives its place to the next one.

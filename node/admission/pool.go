@@ -72,10 +72,11 @@ func (p *Pool) victim() int {
 // stop says why a query has to end, and counts no longer what it is about to give back. The caller
 // holds the pool's lock.
 func (l *Loan) stop() {
-	l.ended = graph.Errorf(op, graph.KindLimit, "the queries of this node hold more than their "+
-		"%s of memory together, and this one has most of it (%s)", graph.Size(l.pool.size),
+	l.ended = graph.Errorf(op, graph.KindLimit,
+		"queries on this node exceed their shared %s of memory, and this one is the largest (%s)",
+		graph.Size(l.pool.size),
 		graph.Size(l.held)).WithReason(graph.ReasonNodeMemory).
-		WithRemedy("narrow the query, ask later, or ask another node")
+		WithRemedy("narrow the query, or retry later or on another node")
 	l.drop()
 }
 

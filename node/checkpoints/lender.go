@@ -180,7 +180,7 @@ func (l *Lender) Lending(group uint64) bool {
 
 func gone(group uint64) error {
 	return graph.Errorf("checkpoints.Read", graph.KindNotFound,
-		"group %d lends no such file: the snapshot is sent anew", group)
+		"group %d no longer serves this file: the snapshot will be resent", group)
 }
 
 // Read returns the n bytes of a file from offset on. Zero bytes are asked for by somebody who got

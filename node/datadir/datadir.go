@@ -112,7 +112,7 @@ func (d *Dir) acquire() error {
 		return graph.Errorf(nodeFileOp, graph.KindConflict,
 			"data directory %s is in use by process %s", d.Path,
 			strings.TrimSpace(string(holder[:n]))).
-			WithRemedy("stop that process or give another --data-dir")
+			WithRemedy("stop that process or use another --data-dir")
 	}
 	holder := strconv.Itoa(os.Getpid()) + "\n"
 	_, err = f.WriteAt([]byte(holder), 0) // in place: a full disk has room for it
@@ -153,8 +153,8 @@ func (d *Dir) load(clusterName string) error {
 	}
 	if d.ID.ClusterName != clusterName {
 		return graph.Errorf(nodeFileOp, graph.KindConflict,
-			"data directory %s is of cluster %q, not %q", d.Path, d.ID.ClusterName, clusterName).
-			WithRemedy("give --cluster-name %s or another --data-dir", d.ID.ClusterName)
+			"data directory %s belongs to cluster %q, not %q", d.Path, d.ID.ClusterName, clusterName).
+			WithRemedy("use --cluster-name %s or another --data-dir", d.ID.ClusterName)
 	}
 	for _, sub := range []string{MetaDir, LogDir} {
 		if _, err := d.FS.Stat(d.Join(sub)); d.ID.Stores && err != nil {
@@ -174,7 +174,7 @@ func (d *Dir) create(clusterName string) error {
 		if e != lockFile && e != "lost+found" {
 			return graph.Errorf(nodeFileOp, graph.KindConflict,
 				"data directory %s is not empty and has no %s file", d.Path, nodeFile).
-				WithRemedy("give an empty directory")
+				WithRemedy("use an empty directory")
 		}
 	}
 	d.ID = Identity{Format: dirFormat, NodeID: uuid.NewString(), ClusterName: clusterName}
@@ -191,7 +191,7 @@ func (d *Dir) KeepLog(kind string) error {
 	if have != "" && have != kind {
 		return graph.Errorf(nodeFileOp, graph.KindConflict,
 			"data directory %s keeps its Raft logs in %q, not %q", d.Path, have, kind).
-			WithRemedy("give --raft-log %s or another --data-dir", have)
+			WithRemedy("use --raft-log %s or another --data-dir", have)
 	}
 	if d.ID.RaftLog == kind {
 		return nil

@@ -111,7 +111,7 @@ func (g *Guard) Check() error {
 	return graph.Errorf("node.write", graph.KindDiskFull,
 		"node %s: disk of %s has %d MiB free, below the floor of %d MiB", g.dir.ID.NodeID, g.dir.Path,
 		g.free.Load()>>20, g.least.Load()>>20).
-		WithRemedy("free space or enlarge the disk; writes resume by themselves, reads go on")
+		WithRemedy("free space or enlarge the disk; reads continue and writes resume automatically")
 }
 
 // Free returns the free bytes at the last look.

@@ -81,7 +81,7 @@ func Transfer(ctx context.Context, r *raft.Raft, l *Leadership, t *transport.Gro
 // late makes what was in the way when the time was over an error that is not tried again.
 func late(err error) error {
 	return graph.Errorf(opTransfer, graph.KindConflict, "not within %v: %w", transferWithin, err).
-		WithRemedy("`cgctl shard list` shows how far each replica is")
+		WithRemedy("`cgctl shard list` shows each replica's progress")
 }
 
 // successor returns the voter that is to lead: the one of a node, or the one that has most.
@@ -117,7 +117,7 @@ func successor(r *raft.Raft, t *transport.GroupTransport, term uint64, node stri
 	case why != nil:
 		return "", why
 	case node != "":
-		return "", graph.Errorf(opTransfer, graph.KindConflict, "node %q has no vote in the group",
+		return "", graph.Errorf(opTransfer, graph.KindConflict, "node %q is not a voter of the group",
 			node)
 	}
 	return "", graph.Errorf(opTransfer, graph.KindConflict, "the group has no other voter")

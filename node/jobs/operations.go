@@ -22,7 +22,7 @@ const (
 	freshMost  = time.Second
 	byRequest  = "by request"
 	opList     = "operations.ListOperations"
-	filterHelp = "write `field = value`, several with AND: done, metadata.source.repo, " +
+	filterHelp = "use `field = value`, joined with AND; fields: done, metadata.source.repo, " +
 		"metadata.shard_id"
 )
 
@@ -60,7 +60,7 @@ func (s *Operations) describe(ctx context.Context,
 	for i, e := range list {
 		trouble := ""
 		if unknown != nil {
-			trouble = "the leader of the meta group does not tell: " + unknown.Error()
+			trouble = "no status from the meta leader: " + unknown.Error()
 		} else if e.operator != nil {
 			trouble = troubles[e.operator.ID]
 		}
@@ -77,7 +77,7 @@ func (s *Operations) ListOperations(ctx context.Context, req *longrunningpb.List
 	*longrunningpb.ListOperationsResponse, error) {
 	if req.GetName() != "" && req.GetName() != parent {
 		return nil, graph.Errorf(opList, graph.KindInvalid, "%q has no operations", req.GetName()).
-			WithRemedy("all of them are below %q", parent)
+			WithRemedy("operations are listed under %q", parent)
 	}
 	keep, err := parseFilter(req.GetFilter())
 	if err != nil {
@@ -173,7 +173,7 @@ func parseFilter(text string) (func(entry) bool, error) {
 		name, value, ok := strings.Cut(term, "=")
 		name, value = strings.TrimSpace(name), strings.TrimSpace(value)
 		if _, known := (entry{job: &jobtable.Job{}}).field(name); !ok || !known {
-			return nil, graph.Errorf(opList, graph.KindInvalid, "filter %q: %q is not understood", text,
+			return nil, graph.Errorf(opList, graph.KindInvalid, "filter %q: cannot parse %q", text,
 				strings.TrimSpace(term)).WithRemedy(filterHelp)
 		}
 		if plain, err := strconv.Unquote(value); err == nil {
@@ -203,8 +203,8 @@ func parseToken(token string) (place, error) {
 	millis, name, ok := strings.Cut(token, " ")
 	began, err := strconv.ParseInt(millis, 10, 64)
 	if err != nil || !ok {
-		return place{}, graph.Errorf(opList, graph.KindInvalid, "page token %q is not one of ours",
-			token).WithRemedy("give next_page_token back as it came")
+		return place{}, graph.Errorf(opList, graph.KindInvalid, "invalid page token %q",
+			token).WithRemedy("pass next_page_token unchanged")
 	}
 	return place{began, name}, nil
 }

@@ -37,7 +37,7 @@ func find(s *cluster.Snapshot, name string) (entry, error) {
 		}
 	}
 	return entry{}, graph.Errorf("operations", graph.KindNotFound, "there is no operation %q", name).
-		WithRemedy("`cgctl job list` lists those that are remembered")
+		WithRemedy("`cgctl job list` shows recent jobs")
 }
 
 // entries returns all operations.

@@ -68,7 +68,7 @@ func (b *Batcher) DrawMany(ctx context.Context, n int) (Grant, error) {
 		return d.grant, d.err
 	case <-ctx.Done():
 		return Grant{}, graph.Errorf("oracle.Draw", graph.KindUnavailable,
-			"no timestamp in time: %w", ctx.Err())
+			"timed out allocating a timestamp: %w", ctx.Err())
 	}
 }
 

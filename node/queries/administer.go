@@ -55,7 +55,7 @@ func (s *Server) administer(ctx context.Context, c *command,
 	trailer := &queryv1.Trailer{Complete: true}
 	if c.kill {
 		if c.id == "" {
-			return graph.Errorf("query.CancelQuery", graph.KindInvalid, "KILL QUERY wants an id").
+			return graph.Errorf("query.CancelQuery", graph.KindInvalid, "KILL QUERY requires an id").
 				WithRemedy("write KILL QUERY 'id'; SHOW QUERIES lists them")
 		}
 		resp, err := s.CancelQuery(ctx, &queryv1.CancelQueryRequest{QueryId: c.id})

@@ -19,7 +19,7 @@ func edgeTypes(op string, names []string) ([]graph.EdgeType, error) {
 	for _, name := range names {
 		t, ok := graph.ParseEdgeType(strings.ToUpper(name))
 		if !ok {
-			return nil, graph.Errorf(op, graph.KindInvalid, "there is no edge type %q", name).
+			return nil, graph.Errorf(op, graph.KindInvalid, "unknown edge type %q", name).
 				WithRemedy("docs/SCHEMA.md lists them")
 		}
 		out = append(out, t)
@@ -50,7 +50,7 @@ func (s *Server) SearchSymbols(ctx context.Context, req *queryv1.SearchSymbolsRe
 	for _, label := range req.GetKinds() {
 		set, ok := graph.ParseLabel(label)
 		if !ok {
-			return nil, graph.Errorf(op, graph.KindInvalid, "there is no label %q", label).
+			return nil, graph.Errorf(op, graph.KindInvalid, "unknown label %q", label).
 				WithRemedy("docs/SCHEMA.md lists them")
 		}
 		kinds |= set

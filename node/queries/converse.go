@@ -57,7 +57,8 @@ func (c *Conversations) answer(req *queryv1.ConverseRequest, stream grpc.ServerS
 		})
 	}
 	return api.Status(graph.Errorf("query.Converse", graph.KindUnsupported,
-		"the request is of no kind that this node knows").WithRemedy("make a call of its own"))
+		"this node does not support the request type on a "+
+			"Converse stream").WithRemedy("use the dedicated RPC"))
 }
 
 // reply is a conversation in the place of the stream of one call.

@@ -47,7 +47,7 @@ func (s *Server) procedure(name string) *query.Procedure {
 		p.Run = func(c *query.ProcedureCall) error {
 			id, ok := c.Args[0].(string)
 			if !ok {
-				return graph.Errorf("query.CancelQuery", graph.KindInvalid, "the id of a query is a string")
+				return graph.Errorf("query.CancelQuery", graph.KindInvalid, "a query id must be a string")
 			}
 			resp, err := s.CancelQuery(c.Ctx, &queryv1.CancelQueryRequest{QueryId: id})
 			if err != nil {

@@ -104,9 +104,9 @@ func (r *running) cancel(id, by string) (*queryv1.RunningQuery, error) {
 	r.mu.Unlock()
 	if found == nil {
 		return nil, graph.Errorf("query.CancelQuery", graph.KindNotFound, "no query %s is running", id).
-			WithRemedy("SHOW QUERIES lists them; it may have ended")
+			WithRemedy("it may have finished; see SHOW QUERIES")
 	}
-	found.end(graph.Errorf("query.CancelQuery", graph.KindCanceled, "query %s was ended by %s", id,
+	found.end(graph.Errorf("query.CancelQuery", graph.KindCanceled, "query %s was cancelled by %s", id,
 		by).WithReason(graph.ReasonKilled))
 	return r.describe(found), nil
 }

@@ -180,14 +180,14 @@ func patiently(ctx context.Context, send func() error) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		kind = graph.KindDeadline
 	}
-	return graph.Errorf("query.Send", kind, "the client did not read the answer in time").
+	return graph.Errorf("query.Send", kind, "the client did not read the result in time").
 		WithReason(graph.ReasonTimeout)
 }
 
 func notRepeatable() error {
-	return graph.Errorf(opResume, graph.KindConflict, "the query gives other rows than it gave "+
-		"before the stream broke off").WithReason(graph.ReasonNotRepeatable).
-		WithRemedy("ask from the beginning; ORDER BY and no rand() make rows repeatable")
+	return graph.Errorf(opResume, graph.KindConflict,
+		"cannot resume: the query now returns different rows").WithReason(graph.ReasonNotRepeatable).
+		WithRemedy("restart the query; use ORDER BY and avoid rand() for repeatable rows")
 }
 
 // Explain implements QueryService.

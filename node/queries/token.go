@@ -40,14 +40,15 @@ func (t token) encode() []byte {
 // parseToken reads a token, and refuses one of another request.
 func parseToken(op string, b []byte, request uint64) (token, error) {
 	if len(b) != tokenBytes || b[0] != tokenVersion {
-		return token{}, graph.Errorf(op, graph.KindInvalid, "the token is none of this version").
-			WithReason(graph.ReasonToken).WithRemedy("ask from the beginning")
+		return token{}, graph.Errorf(op, graph.KindInvalid,
+			"malformed or unsupported continuation token").
+			WithReason(graph.ReasonToken).WithRemedy("restart the query without the token")
 	}
 	n := func(i int) uint64 { return binary.LittleEndian.Uint64(b[1+8*i:]) }
 	t := token{n(0), graph.Timestamp(n(1)), n(2), n(3)}
 	if t.request != request {
 		return token{}, graph.Errorf(op, graph.KindInvalid, "the token belongs to another request").
-			WithReason(graph.ReasonToken).WithRemedy("send it with the request that it was given for")
+			WithReason(graph.ReasonToken).WithRemedy("send it with the original request")
 	}
 	return t, nil
 }

@@ -54,15 +54,16 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
 func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {
 	const op = "query.Execute"
 	if o := req.GetOptions(); o.GetAsOf() != 0 || o.GetAsOfCommit() != "" {
-		return id, graph.Errorf(op, graph.KindInvalid, "the past cannot be changed").
-			WithRemedy("leave out as_of")
+		return id, graph.Errorf(op, graph.KindInvalid, "cannot write to a past state").
+			WithRemedy("remove as_of (cgctl --as-of)")
 	}
 	switch n := len(req.GetRequestId()); n {
 	case 0:
 	case len(id):
 		copy(id[:], req.GetRequestId())
 	default:
-		return id, graph.Errorf(op, graph.KindInvalid, "a request id has %d bytes, not %d", len(id), n)
+		return id, graph.Errorf(op, graph.KindInvalid, "a request id must have %d bytes, not %d",
+			len(id), n)
 	}
 	return id, nil
 }

@@ -79,7 +79,7 @@ func (o *Options) Validate() error {
 	const op = "settings.Options"
 	if o.DataDir == "" {
 		return graph.Errorf(op, graph.KindInvalid, "data-dir is not set").
-			WithRemedy("give --data-dir, or try `codegraphd dev`")
+			WithRemedy("set --data-dir, or try `codegraphd dev`")
 	}
 	given := 0
 	for _, f := range []string{o.TLSCert, o.TLSKey, o.TLSCA} {
@@ -89,10 +89,10 @@ func (o *Options) Validate() error {
 	}
 	if given != 0 && given != 3 {
 		return graph.Errorf(op, graph.KindInvalid,
-			"tls-cert, tls-key and tls-ca go together; %d of them are given", given)
+			"tls-cert, tls-key and tls-ca must be set together; got %d of them", given)
 	}
 	if o.Secure() && o.Insecure {
-		return graph.Errorf(op, graph.KindInvalid, "insecure and tls-cert exclude each other")
+		return graph.Errorf(op, graph.KindInvalid, "insecure and tls-cert are mutually exclusive")
 	}
 	listen := map[string]string{"listen-client": o.ListenClient, "listen-peer": o.ListenPeer,
 		"listen-gossip": o.ListenGossip, "listen-ops": o.ListenOps}
@@ -103,13 +103,13 @@ func (o *Options) Validate() error {
 		}
 		if everyAddress(host) && o.AdvertiseHost == "" && (o.Secure() || o.Insecure) {
 			return graph.Errorf(op, graph.KindInvalid,
-				"%s %s says nothing that other nodes could call", key, listen[key]).
-				WithRemedy("give --advertise-host, a name or address of this machine")
+				"%s %s is a wildcard address, which other nodes cannot dial", key, listen[key]).
+				WithRemedy("set --advertise-host to a name or address of this machine")
 		}
 		if !o.Secure() && !o.Insecure && !loopback(host) {
 			return graph.Errorf(op, graph.KindInvalid,
 				"%s %s is not a loopback address and there are no certificates", key, listen[key]).
-				WithRemedy("give tls-cert, tls-key and tls-ca, or --insecure for a measurement")
+				WithRemedy("set --tls-cert, --tls-key and --tls-ca, or --insecure for testing")
 		}
 	}
 	return nil

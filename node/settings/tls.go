@@ -62,7 +62,7 @@ func (o *Options) LoadTLS() (TLS, error) {
 func checkPeer(clusterName string) func(tls.ConnectionState) error {
 	return func(cs tls.ConnectionState) error {
 		if len(cs.PeerCertificates) == 0 {
-			return graph.Errorf("node.tls", graph.KindUnauthorized, "peer showed no certificate")
+			return graph.Errorf("node.tls", graph.KindUnauthorized, "peer presented no certificate")
 		}
 		return isPeer(cs.PeerCertificates[0], clusterName)
 	}

@@ -71,8 +71,8 @@ func (l *Local) do(ctx context.Context, id txn.ID, start graph.Timestamp, part *
 
 func (r *run) unknown() error {
 	return graph.Errorf(opMutate, graph.KindUnknown,
-		"it is not known yet what becomes of transaction %s", r.id).
-		WithRemedy("ask again with the same id")
+		"the outcome of transaction %s is not known yet", r.id).
+		WithRemedy("retry with the same id")
 }
 
 // answer tells those who wait.
@@ -124,7 +124,7 @@ func (r *run) begin(ctx context.Context, part *graph.TxnPart) (*txn.Coordinator,
 		return nil, err
 	}
 	if len(r.parts) == 0 {
-		return nil, graph.Errorf(opMutate, graph.KindInvalid, "transaction %s does nothing", r.id)
+		return nil, graph.Errorf(opMutate, graph.KindInvalid, "transaction %s is empty", r.id)
 	}
 	for i := range r.parts {
 		if r.parts[i].Slots.Has(r.primary) {

@@ -39,10 +39,10 @@ func (s *Server) Mutate(ctx context.Context, req *writev1.MutateRequest) (
 func transactionID(req *writev1.MutateRequest) (id txn.ID, err error) {
 	if len(req.GetTransactionId()) != len(id) || txn.ID(req.GetTransactionId()) == id {
 		return id, graph.Errorf(opMutate, graph.KindInvalid,
-			"a transaction id has %d bytes that are not all zero", len(id))
+			"a transaction id must have %d bytes, not all zero", len(id))
 	}
 	if start := graph.Timestamp(req.GetStart()); start.IsImport() {
-		return id, graph.Errorf(opMutate, graph.KindInvalid, "%d is no timestamp of a read", start)
+		return id, graph.Errorf(opMutate, graph.KindInvalid, "%d is not a read timestamp", start)
 	}
 	copy(id[:], req.GetTransactionId())
 	return id, nil
@@ -138,7 +138,7 @@ func (r *reading) mutation(i int, op *writev1.Operation) (m graph.Mutation, err 
 		m.Kind = graph.MutateDelete
 		m.On, err = r.element(w.Delete.GetOn())
 	default:
-		err = malformed("operation %d says nothing", i)
+		err = malformed("operation %d is empty", i)
 	}
 	return m, err
 }
@@ -162,7 +162,7 @@ func (r *reading) vertex(v *writev1.VertexRef) (graph.Ref, error) {
 		}
 		return r.made(i), nil
 	}
-	return graph.Ref{}, malformed("a vertex is not named")
+	return graph.Ref{}, malformed("a vertex reference is missing")
 }
 
 func (r *reading) edge(e *writev1.EdgeRef) (x graph.Element, err error) {
@@ -206,7 +206,7 @@ func (r *reading) check(c *writev1.Precondition) (out graph.Check, err error) {
 			out.Value, err = value(d.Equals.GetValue())
 		}
 	default:
-		err = malformed("a precondition demands nothing")
+		err = malformed("a precondition is empty")
 	}
 	return out, err
 }
@@ -217,7 +217,7 @@ func (r *reading) reads(p *graph.TxnPart) error {
 		return nil
 	}
 	if r.req.GetStart() == 0 {
-		return malformed("a read set is validated since the timestamp of the read: start is zero")
+		return malformed("a read set requires start, the timestamp of the read")
 	}
 	for _, e := range r.req.GetReads() {
 		var out graph.ReadEntry
@@ -236,7 +236,7 @@ func (r *reading) reads(p *graph.TxnPart) error {
 		case *writev1.ReadEntry_Name:
 			out = graph.ReadEntry{Kind: graph.ReadIndex, Index: graph.IndexName, Value: w.Name}
 		default:
-			err = malformed("an entry of the read set says nothing")
+			err = malformed("a read set entry is empty")
 		}
 		if err != nil {
 			return err

@@ -48,7 +48,7 @@ func (ld *leader) clearBy(ctx context.Context, lock *graph.Lock, most time.Time)
 		case <-time.After(pause):
 		case <-ctx.Done():
 			return graph.Errorf(opStep, graph.KindUnavailable,
-				"shard %d: transaction %s is under way: %w", ld.shard, lock.Txn, ctx.Err())
+				"shard %d: transaction %s is in progress: %w", ld.shard, lock.Txn, ctx.Err())
 		}
 		if ld.rep.LeaderTerm() != ld.term {
 			return ld.ended()
@@ -69,7 +69,7 @@ func (ld *leader) pending(id graph.TxnID) *graph.TxnRecord {
 }
 
 // errWait says that a transaction goes on.
-var errWait = graph.Errorf(opStep, graph.KindUnavailable, "a transaction is under way")
+var errWait = graph.Errorf(opStep, graph.KindUnavailable, "a transaction is in progress")
 
 // meet asks the primary about a transaction with locks here and does what follows.
 func (ld *leader) meet(ctx context.Context, primary graph.Slot, start graph.Timestamp,

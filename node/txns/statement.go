@@ -81,8 +81,8 @@ func (l *Local) attempt(ctx context.Context, request graph.TxnID, n uint64, once
 	switch {
 	case aerr != nil:
 		return 0, graph.Errorf(opMutate, graph.KindUnknown,
-			"it is not known yet what becomes of transaction %s: %w", id, aerr).
-			WithRemedy("ask again with the same request id")
+			"the outcome of transaction %s is not known yet: %w", id, aerr).
+			WithRemedy("retry with the same request id")
 	case rec.Status == txn.Committed:
 		return rec.Commit, nil
 	}
@@ -116,8 +116,8 @@ func inTheWay(err error) bool {
 
 func crowded(err error) error {
 	e := graph.Errorf(opMutate, graph.KindConflict,
-		"other transactions were in the way of %d attempts, at last: %w", attempts, err)
-	return e.WithReason(graph.ReasonOf(err)).WithRemedy("send the statement again")
+		"conflicts with other transactions in %d attempts; last error: %w", attempts, err)
+	return e.WithReason(graph.ReasonOf(err)).WithRemedy("retry the statement")
 }
 
 // restPause waits for a random time, so that statements in each other's way part.

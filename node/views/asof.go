@@ -18,7 +18,7 @@ func (c *Chooser) asOf(ctx context.Context, s *cluster.Snapshot, o *queryv1.Read
 	at := graph.Timestamp(o.GetAsOf())
 	if commit := o.GetAsOfCommit(); commit != "" {
 		if at != 0 {
-			return nil, graph.Errorf(op, graph.KindInvalid, "as of a timestamp and a commit: give one")
+			return nil, graph.Errorf(op, graph.KindInvalid, "as_of and as_of_commit are mutually exclusive")
 		}
 		var err error
 		if at, err = revisionAt(s, o.GetAsOfRepo(), commit); err != nil {
@@ -53,7 +53,7 @@ func (c *Chooser) past(ctx context.Context, at graph.Timestamp) (
 	}
 	if at > g.At {
 		return s, nil, graph.Errorf(op, graph.KindInvalid, "timestamp %d (%s) is in the future",
-			uint64(at), instant(at)).WithRemedy("read without it: an answer tells its timestamp")
+			uint64(at), instant(at)).WithRemedy("use an earlier time, or omit it to read the current state")
 	}
 	if s, err = c.applied(ctx, g.Index); err != nil {
 		return c.State.Snapshot(), nil, err
@@ -74,10 +74,10 @@ func tooOld(s *cluster.Snapshot, at graph.Timestamp, err error) error {
 			nearest = p
 		}
 	}
-	return graph.Errorf(op, graph.KindNotFound, "versions before %d (%s) are collected, and %d (%s) "+
-		"is not pinned; the nearest that can be read is %d (%s)", uint64(safepoint),
+	return graph.Errorf(op, graph.KindNotFound, "versions before %d (%s) were garbage collected, "+
+		"and %d (%s) is not pinned; the nearest readable timestamp is %d (%s)", uint64(safepoint),
 		instant(safepoint), uint64(at), instant(at), uint64(nearest), instant(nearest)).
-		WithReason(graph.ReasonTooOld).WithRemedy("ask as of that one")
+		WithReason(graph.ReasonTooOld).WithRemedy("query as of that timestamp")
 }
 
 func gap(a, b graph.Timestamp) graph.Timestamp { return max(a, b) - min(a, b) }
@@ -124,8 +124,8 @@ func revisionAt(s *cluster.Snapshot, repo, commit string) (graph.Timestamp, erro
 		for _, n := range found {
 			names = append(names, n.repo.Name+"@"+n.rev.Revision)
 		}
-		return 0, graph.Errorf(op, graph.KindInvalid, "%q may be any of %s", commit,
-			strings.Join(names, ", ")).WithRemedy("name the repository too, or more of the commit")
+		return 0, graph.Errorf(op, graph.KindInvalid, "%q is ambiguous: %s", commit,
+			strings.Join(names, ", ")).WithRemedy("use REPO@COMMIT or a longer commit prefix")
 	}
 	if at := seenAt(s, found[0]); at != 0 {
 		return at, nil
@@ -196,13 +196,15 @@ func notIngested(s *cluster.Snapshot, repos []*cluster.Repository, commit string
 		}
 		best, distance = n, d
 	}
-	e := graph.Errorf(op, graph.KindNotFound, "commit %q was never ingested, and no other", commit)
+	e := graph.Errorf(op, graph.KindNotFound, "commit %q was never ingested; no revisions are stored",
+		commit)
 	if best.rev != nil {
 		whole, _ := s.Repository(best.repo.Name)
 		at := seenAt(s, named{whole, best.rev})
-		e = graph.Errorf(op, graph.KindNotFound, "commit %q was never ingested; the nearest that was "+
-			"is %s@%s, at %d (%s)", commit, best.repo.Name, best.rev.Revision, uint64(at), instant(at)).
-			WithRemedy("ask as of that one, or ingest the commit")
+		e = graph.Errorf(op, graph.KindNotFound,
+			"commit %q was never ingested; the nearest ingested commit is %s@%s, at %d (%s)",
+			commit, best.repo.Name, best.rev.Revision, uint64(at), instant(at)).
+			WithRemedy("query as of that commit, or ingest this one")
 	}
 	return e.WithReason(graph.ReasonNotIngested)
 }

@@ -206,8 +206,8 @@ func (c *Chooser) applied(ctx context.Context, index uint64) (*cluster.Snapshot,
 
 func foreign(token graph.Timestamp) error {
 	return graph.Errorf(op, graph.KindInvalid,
-		"token %d is after everything that this cluster has committed", uint64(token)).
-		WithRemedy("a token of another cluster? send none to begin a new session")
+		"session token %d is newer than this cluster's last commit", uint64(token)).
+		WithRemedy("it may come from another cluster; omit it to start a new session")
 }
 
 // fresh makes the view of everything acknowledged before the call: at a timestamp of its own where
@@ -256,7 +256,7 @@ func (c *Chooser) Await(ctx context.Context, token graph.Timestamp) error {
 			e := graph.Errorf(op, graph.KindUnavailable, "snapshot reads are at %s, not at %s: %w", at,
 				token, ctx.Err())
 			if len(late) > 0 {
-				e = e.WithRemedy("shards stand still; `cgctl shard list` shows them")
+				e = e.WithRemedy("some shards are stalled; see `cgctl shard list`")
 			}
 			return e
 		}

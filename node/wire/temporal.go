@@ -64,5 +64,5 @@ func ParseTemporal(t *queryv1.TemporalValue) (any, error) {
 	case *queryv1.TemporalValue_Duration:
 		return temporal.ParseDuration(k.Duration)
 	}
-	return nil, fmt.Errorf("a date, time or duration says nothing")
+	return nil, fmt.Errorf("a date, time or duration value is empty")
 }

@@ -18,7 +18,7 @@ func (c *checker) call(call *ast.Call, alone bool) []Field {
 		var ok bool
 		if known, ok = find(call.Procedure.Text); !ok {
 			c.failClass(ProcedureError, call.Procedure.Span, CodeProcedure,
-				"there is no procedure "+call.Procedure.Text, "")
+				"unknown procedure "+call.Procedure.Text, "")
 		}
 		c.given(call, known, alone)
 	}
@@ -50,7 +50,7 @@ func (c *checker) given(call *ast.Call, known *Procedure, alone bool) {
 		for _, in := range known.In[:known.Least] {
 			if given := c.options.Params; given != nil && !given(in.Name) {
 				c.failClass(ParameterMissing, call.Procedure.Span, CodeMissing,
-					"parameter $"+in.Name+" is not given", "")
+					"parameter $"+in.Name+" is missing", "")
 			}
 		}
 		return

@@ -45,7 +45,7 @@ func (c *checker) expr(e ast.Expr) Type {
 		c.exprs(e.From, e.To)
 		return Type{List, of.Of}
 	case *ast.HasLabels:
-		c.need(e.Of, Entity, "what has labels")
+		c.need(e.Of, Entity, "the operand of a label test")
 		return a(Boolean)
 	case *ast.List:
 		return c.list(e)
@@ -113,7 +113,7 @@ func (c *checker) function(e *ast.Func) Type {
 		if near := parse.Nearest(e.Name.Text, FunctionNames()); near != "" {
 			hint = "did you mean " + near + "?"
 		}
-		c.fail(e.Name.Span, CodeFunction, "there is no function "+e.Name.Text, hint)
+		c.fail(e.Name.Span, CodeFunction, "unknown function "+e.Name.Text, hint)
 	}
 	if e.Star && f.Name != "count" || e.Distinct && !f.Aggregate {
 		c.fail(e.Span, parse.CodeSyntax, e.Name.Text+" takes neither * nor DISTINCT", "")
@@ -148,14 +148,14 @@ func (c *checker) arguments(e *ast.Func, f *Function) []Type {
 func (c *checker) placed(e *ast.Func, f *Function) {
 	switch {
 	case f.Random && c.aggregates == inside:
-		c.fail(e.Span, CodeConstant, "an aggregate cannot be over random values",
-			"compute them in a WITH before")
+		c.fail(e.Span, CodeConstant, "cannot aggregate random values",
+			"compute them in a preceding WITH")
 	case !f.Aggregate || c.aggregates == allowed:
 	case c.aggregates == inside:
-		c.fail(e.Span, CodeNested, "an aggregate cannot stand in an aggregate",
-			"aggregate in a WITH before")
+		c.fail(e.Span, CodeNested, "aggregates cannot be nested",
+			"aggregate in a preceding WITH")
 	default:
 		c.fail(e.Span, CodeAggregation, e.Name.Text+" cannot be used here: it aggregates rows",
-			"aggregate in a WITH before, and use its column")
+			"aggregate in a preceding WITH and use its column")
 	}
 }

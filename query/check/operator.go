@@ -44,7 +44,7 @@ func (c *checker) binary(e *ast.Binary) Type {
 		c.need(e.Right, Boolean, operands)
 	case ast.MemberOf:
 		c.expr(e.Left)
-		c.need(e.Right, List, "what stands after IN")
+		c.need(e.Right, List, "the right operand of IN")
 	case ast.Regex:
 		c.expr(e.Left)
 		c.regex(e.Right)
@@ -126,7 +126,7 @@ func (c *checker) caseOf(e *ast.Case) Type {
 func (c *checker) compound(e ast.Expr) Type {
 	switch e := e.(type) {
 	case *ast.ListComp:
-		list := c.need(e.List, List, "what a list comprehension goes through")
+		list := c.need(e.List, List, "the input of a list comprehension")
 		yield := a(list.Of)
 		c.each(func() {
 			c.scope.bind(e.Var.Text, yield)
@@ -137,7 +137,7 @@ func (c *checker) compound(e ast.Expr) Type {
 		})
 		return Type{List, yield.Is}
 	case *ast.Quantifier:
-		list := c.need(e.List, List, "what a quantifier goes through")
+		list := c.need(e.List, List, "the input of a quantifier")
 		c.each(func() {
 			c.scope.bind(e.Var.Text, a(list.Of))
 			c.where(e.Where)
@@ -145,7 +145,7 @@ func (c *checker) compound(e ast.Expr) Type {
 		return a(Boolean)
 	case *ast.Reduce:
 		c.expr(e.Init)
-		list := c.need(e.List, List, "what reduce goes through")
+		list := c.need(e.List, List, "the input of reduce")
 		c.each(func() {
 			c.scope.bind(e.Acc.Text, unknown)
 			c.scope.bind(e.Var.Text, a(list.Of))
@@ -196,7 +196,7 @@ func (c *checker) noNew(p *ast.Path) {
 	known := func(n ast.Name) {
 		if _, ok := c.scope.find(n.Text); n.Present() && !ok {
 			c.fail(n.Span, CodeVariable,
-				"variable "+n.Text+" is not defined, and a pattern in an expression binds none",
+				"variable "+n.Text+" is not defined, and a pattern expression cannot introduce variables",
 				"leave the name out, or use EXISTS { }")
 		}
 	}

@@ -70,7 +70,7 @@ func (c *checker) edge(e *ast.EdgePattern, edges []string) []string {
 	}
 	c.compatible(e.Var, t, is.Is)
 	if slices.Contains(edges, e.Var.Text) {
-		c.fail(e.Var.Span, CodeUnique, e.Var.Text+" stands there twice, but no edge is taken twice",
+		c.fail(e.Var.Span, CodeUnique, e.Var.Text+" appears twice, but a pattern cannot reuse an edge",
 			"choose another name")
 	}
 	return append(edges, e.Var.Text)
@@ -107,7 +107,7 @@ func (c *checker) fresh(p *ast.Path) {
 // patternProps judges the properties of a vertex or edge in MATCH or MERGE.
 func (c *checker) patternProps(e ast.Expr) {
 	if _, ok := e.(*ast.Param); ok {
-		c.fail(e.Bounds(), CodeParameter, "a parameter cannot stand for all properties of a pattern",
+		c.fail(e.Bounds(), CodeParameter, "a parameter cannot be the property map of a pattern",
 			"name them: {key: $value}")
 	}
 	c.expr(e)

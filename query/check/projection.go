@@ -30,7 +30,7 @@ func (c *checker) projection(p *ast.Projection, where ast.Expr, last bool) []Fie
 		t := c.item(&p.Items[i], g)
 		name := c.columnName(&p.Items[i])
 		if _, ok := next.types[name]; ok {
-			c.fail(p.Items[i].Span, CodeColumnName, "column "+name+" stands there twice",
+			c.fail(p.Items[i].Span, CodeColumnName, "column "+name+" appears twice",
 				"give it another name with AS")
 		}
 		add(name, t)
@@ -195,8 +195,8 @@ func (c *checker) ambiguous(e ast.Expr, g *grouping) {
 		}
 	case *ast.Variable:
 		if !g.names[e.Name] {
-			c.fail(e.Span, CodeAmbiguous, e.Name+" stands beside an aggregate and is no grouping key",
-				"return it on its own too, or compute the parts in a WITH before")
+			c.fail(e.Span, CodeAmbiguous, e.Name+" is used with an aggregate but is not a grouping key",
+				"also return it as a column, or compute the parts in a preceding WITH")
 		}
 	case *ast.ListComp:
 		defer g.local(e.Var.Text)()

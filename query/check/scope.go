@@ -72,7 +72,8 @@ func (c *checker) lookup(at ast.Span, name string) Type {
 	if !ok {
 		hint := ""
 		if c.dropped[name] {
-			hint = "after WITH, DISTINCT and aggregates only what they pass on is known: name it there"
+			hint = "only projected variables stay in scope after WITH, DISTINCT or an aggregate: add " +
+				"it there"
 		} else if near := parse.Nearest(name, c.scope.visible()); near != "" {
 			hint = "did you mean " + near + "?"
 		}
@@ -84,7 +85,7 @@ func (c *checker) lookup(at ast.Span, name string) Type {
 // declare binds a name that must be new.
 func (c *checker) declare(n ast.Name, t Type) {
 	if _, ok := c.scope.find(n.Text); ok {
-		c.fail(n.Span, CodeBound, "variable "+n.Text+" is bound already", "choose another name")
+		c.fail(n.Span, CodeBound, "variable "+n.Text+" is already bound", "choose another name")
 	}
 	c.scope.bind(n.Text, t)
 }

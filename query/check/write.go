@@ -32,17 +32,17 @@ func (c *checker) write(clause ast.Clause) {
 // create judges a path that CREATE, or MERGE where it finds none, makes.
 func (c *checker) create(p *ast.Path, merge bool) {
 	if p.Search != ast.AllPaths {
-		c.fail(p.Span, parse.CodeSyntax, "a search for paths makes none", "use MATCH")
+		c.fail(p.Span, parse.CodeSyntax, "a path search cannot create paths", "use MATCH")
 	}
 	if _, ok := c.scope.find(p.Start.Var.Text); ok && len(p.Hops) == 0 && p.Start.Var.Present() {
-		c.fail(p.Start.Span, CodeBound, "variable "+p.Start.Var.Text+" is bound already",
-			"choose another name, or use SET to change what it stands for")
+		c.fail(p.Start.Span, CodeBound, "variable "+p.Start.Var.Text+" is already bound",
+			"choose another name, or use SET to change it")
 	}
 	c.newVertex(&p.Start, merge)
 	for i := range p.Hops {
 		h := &p.Hops[i]
 		if h.Repeat != nil {
-			c.fail(h.Repeat.Span, CodeVarLength, "a path that is made cannot repeat", "")
+			c.fail(h.Repeat.Span, CodeVarLength, "cannot create a repeated path", "")
 		}
 		c.newEdge(&h.Edge, merge)
 		c.newVertex(&h.To, merge)
@@ -58,7 +58,7 @@ func (c *checker) newVertex(v *ast.VertexPattern, merge bool) {
 	if bound && v.Var.Present() {
 		c.compatible(v.Var, t, Vertex)
 		if v.Labels.Op != ast.NoLabels || v.Props != nil {
-			c.fail(v.Span, CodeBound, "variable "+v.Var.Text+" is bound already",
+			c.fail(v.Span, CodeBound, "variable "+v.Var.Text+" is already bound",
 				"leave out its labels and properties here; SET changes them")
 		}
 		return
@@ -72,17 +72,17 @@ func (c *checker) newVertex(v *ast.VertexPattern, merge bool) {
 
 func (c *checker) newEdge(e *ast.EdgePattern, merge bool) {
 	if _, ok := c.scope.find(e.Var.Text); ok && e.Var.Present() {
-		c.fail(e.Var.Span, CodeBound, "variable "+e.Var.Text+" is bound already",
+		c.fail(e.Var.Span, CodeBound, "variable "+e.Var.Text+" is already bound",
 			"choose another name")
 	}
 	switch {
 	case e.Length.Variable:
-		c.fail(e.Length.Span, CodeVarLength, "an edge that is made has no length",
+		c.fail(e.Length.Span, CodeVarLength, "cannot create a variable-length edge",
 			"write out the edges one by one")
 	case e.Types.Op != ast.LabelIs:
-		c.fail(e.Span, CodeEdgeType, "an edge that is made has exactly one type", "write -[:TYPE]->")
+		c.fail(e.Span, CodeEdgeType, "a new edge needs exactly one type", "write -[:TYPE]->")
 	case e.Direction == ast.Both && !merge:
-		c.fail(e.Span, CodeDirection, "an edge that is made has a direction", "write --> or <--")
+		c.fail(e.Span, CodeDirection, "a new edge needs a direction", "write --> or <--")
 	}
 	c.newProps(e.Props, merge)
 	if e.Var.Present() {
@@ -106,7 +106,7 @@ func (c *checker) set(items []ast.SetItem) {
 		item := &items[i]
 		c.target(item.Target)
 		if _, ok := item.Target.(*ast.Variable); ok {
-			c.need(item.Value, Map|Entity, "what replaces properties")
+			c.need(item.Value, Map|Entity, "the new property map")
 		} else if item.Value != nil {
 			c.expr(item.Value)
 		}
@@ -117,19 +117,19 @@ func (c *checker) set(items []ast.SetItem) {
 func (c *checker) target(e ast.Expr) {
 	switch e := e.(type) {
 	case *ast.Property:
-		c.need(e.Of, Entity, "what has properties to change")
+		c.need(e.Of, Entity, "the target of a property update")
 	case *ast.HasLabels:
-		c.need(e.Of, Vertex, "what has labels to change")
+		c.need(e.Of, Vertex, "the target of a label update")
 		c.labelNames(&e.Labels)
 	default:
-		c.need(e, Entity, "what has properties to change")
+		c.need(e, Entity, "the target of a property update")
 	}
 }
 
 func (c *checker) delete(e ast.Expr) {
 	if l, ok := e.(*ast.HasLabels); ok {
 		c.fail(l.Labels.Span, CodeDelete, "DELETE takes no labels",
-			"REMOVE takes labels away, DELETE deletes the whole")
+			"use REMOVE to remove labels")
 	}
-	c.need(e, Entity|Path, "what is deleted")
+	c.need(e, Entity|Path, "the operand of DELETE")
 }

@@ -143,7 +143,7 @@ func keeps(on *graph.Element, given []graph.PropertyInfo, c *Change, over graph.
 	refuse := func(what string) error {
 		return graph.Errorf("draft", graph.KindConflict, "%s comes from ingest: %s", on, what).
 			WithReason(graph.ReasonOwnedByIngest).
-			WithRemedy("set other properties with +=; those of docs/SCHEMA.md can be covered, not removed")
+			WithRemedy("set properties with +=; those in docs/SCHEMA.md can be overridden but not removed")
 	}
 	if c.Replace {
 		return refuse("its properties cannot be replaced as a whole")

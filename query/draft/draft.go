@@ -66,7 +66,7 @@ func (d *Draft) hold(ctx context.Context, ids []graph.VertexID) error {
 	}
 	for i := range found {
 		if found[i].Kind == graph.KindNone {
-			return graph.Errorf("draft", graph.KindInternal, "vertex %s is not there", missing[i])
+			return graph.Errorf("draft", graph.KindInternal, "vertex %s does not exist", missing[i])
 		}
 		d.know(&vertex{ref: graph.Ref{ID: missing[i], Key: found[i].Key}, before: &found[i],
 			now: &found[i]})

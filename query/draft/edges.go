@@ -69,7 +69,7 @@ func (d *Draft) holdEdges(ctx context.Context, list []Edge) error {
 	}
 	for _, e := range list {
 		if wanted[e] {
-			return graph.Errorf("draft", graph.KindInternal, "edge %s -%s-> %s is not there", e.From,
+			return graph.Errorf("draft", graph.KindInternal, "edge %s -%s-> %s does not exist", e.From,
 				e.Type, e.To)
 		}
 	}

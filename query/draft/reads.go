@@ -59,7 +59,7 @@ func (d *Draft) readIndex(spec *graph.ScanSpec) error {
 		entry.Value = graph.KindIndexValue(graph.Custom)
 	case spec.Match != graph.MatchExact:
 		return graph.Errorf("draft", graph.KindInternal,
-			"what an index holds under many values cannot be validated")
+			"an index range read cannot be validated")
 	}
 	d.read(entry)
 	return nil

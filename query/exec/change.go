@@ -141,7 +141,7 @@ func (x *run) change(of any, c *draft.Change, labels bool) error {
 
 func deletedBefore() error {
 	return value.Errorf(value.EntityNotFound, value.DeletedEntityAccess,
-		"this query has deleted what it wants to set properties of")
+		"cannot set properties of an element that this query deleted")
 }
 
 // deleteStep deletes what the rows name, when it has seen all of them.

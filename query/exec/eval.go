@@ -118,7 +118,7 @@ func (x *run) param(name string) (any, error) {
 	v, ok := x.opts.Params[name]
 	if !ok {
 		return nil, value.Errorf(value.ParameterMissing, value.MissingParameter,
-			"parameter $%s is not given", name)
+			"parameter $%s is missing", name)
 	}
 	return v, nil
 }
@@ -279,7 +279,7 @@ func (x *run) compound(e plan.Expr, w row) (any, error) {
 	case *plan.Steps:
 		return x.elementValue(e, w)
 	}
-	return nil, value.Errorf(value.Unsupported, value.NotOffered, "there is no way to compute %T", e)
+	return nil, value.Errorf(value.Unsupported, value.NotOffered, "cannot evaluate %T", e)
 }
 
 func (x *run) slice(e *plan.Slice, w row) (any, error) {

@@ -39,7 +39,7 @@ func newProcedureStep(f flow, op *plan.Procedure) (*procedureStep, error) {
 	p := f.x.opts.Procedures(op.Signature.Name)
 	if p == nil {
 		return nil, value.Errorf(value.ProcedureError, value.ProcedureNotFound,
-			"there is no procedure %s", op.Signature.Name)
+			"unknown procedure %s", op.Signature.Name)
 	}
 	return &procedureStep{flow: f, op: op, proc: p, need: plan.NeedOf(op.Args...)}, nil
 }

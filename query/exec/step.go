@@ -109,7 +109,7 @@ func (x *run) projectionStep(op plan.Op, f flow) (step, error) {
 	if s, err := x.writeStep(op, f); s != nil || err != nil {
 		return s, err
 	}
-	return nil, graph.Errorf("query.Run", graph.KindInternal, "no way to run %T", op)
+	return nil, graph.Errorf("query.Run", graph.KindInternal, "cannot execute %T", op)
 }
 
 // count computes a number of rows.

@@ -159,7 +159,7 @@ func (x *run) createEdge(op *plan.NewEdge, w row) error {
 		h, ok := read.VertexOf(w[slot.N])
 		if !ok || h.Deleted {
 			return value.Errorf(value.EntityNotFound, value.DeletedEntityAccess,
-				"%s is no node of the graph here, so no relationship can begin or end there", slot.Name)
+				"cannot create a relationship: %s is not an existing node", slot.Name)
 		}
 		ends[i] = h
 	}
@@ -286,7 +286,7 @@ func (s *mergeStep) noNulls(w row) error {
 		for _, name := range sortedNames(m) {
 			if m[name] == nil {
 				return value.Errorf(value.SemanticError, value.MergeReadOwnWrites,
-					"MERGE cannot look for %s: null; leave it out, or set it with ON CREATE SET", name)
+					"MERGE cannot match %s: null; omit it, or set it with ON CREATE SET", name)
 			}
 		}
 	}

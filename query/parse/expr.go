@@ -168,7 +168,7 @@ func (p *parser) prefix(least int) ast.Expr {
 	case p.cur.kw == kwNot:
 		op = ast.Not
 		if least > precNot {
-			p.fail(start, CodeSyntax, "NOT binds weaker than the operator before it",
+			p.fail(start, CodeSyntax, "NOT has lower precedence than the operator before it",
 				"put the negation in parentheses")
 		}
 	case p.cur.kind == tokMinus:

@@ -122,7 +122,7 @@ func (p *parser) elements(path *ast.Path) {
 			at := p.at()
 			r := p.group()
 			if !r.Length.Variable {
-				p.fail(at, CodeSyntax, "a path in parentheses must say how often it repeats",
+				p.fail(at, CodeSyntax, "a parenthesized path needs a quantifier",
 					"add {1,3}, + or *, or leave out the parentheses")
 			}
 			path.Hops = append(path.Hops, p.repeated(r))
@@ -154,7 +154,7 @@ func (p *parser) group() *ast.Repeat {
 	r.Span = p.span(start)
 	switch {
 	case !r.Length.Variable && r.Where != nil:
-		p.fail(at, CodeSyntax, "only a repeated path has a WHERE of its own",
+		p.fail(at, CodeSyntax, "only a repeated path can have its own WHERE",
 			"put the condition after the whole pattern")
 	case r.Length.Variable && len(r.Path.Hops) == 0:
 		p.fail(start, CodeSyntax, "a repeated path needs an edge", "write ((a)-->(b)){1,3}")
@@ -266,7 +266,7 @@ func (p *parser) edge(e *ast.EdgePattern) {
 	if at := p.at(); !e.Length.Variable {
 		p.quantifierOf(&e.Length)
 	} else if p.cur.kind == tokLBrace || p.cur.kind == tokPlus || p.cur.kind == tokStar {
-		p.fail(at, CodeEdge, "the edge has a length already", "write it in or after the brackets")
+		p.fail(at, CodeEdge, "the edge already has a length", "write it in or after the brackets")
 	}
 	e.Span = p.span(start)
 }

@@ -125,7 +125,7 @@ func (p *parser) part(in body) ast.Part {
 		default:
 			if written != "" {
 				p.fail(int(first.start), CodeComposition, p.upper(first)+" cannot follow "+written,
-					"put a WITH between what writes and what reads, such as WITH *")
+					"put a WITH, such as WITH *, between a writing and a reading clause")
 			}
 		}
 	}

@@ -80,7 +80,7 @@ func (p *parser) target() ast.Expr {
 			return e
 		}
 	}
-	p.fail(start, CodeSyntax, "this cannot be changed",
+	p.fail(start, CodeSyntax, "invalid update target",
 		"name a property (v.key), labels (v:Label) or a variable")
 	return nil
 }
@@ -92,8 +92,8 @@ func (p *parser) remove() *ast.Remove {
 	for {
 		e := p.target()
 		if _, ok := e.(*ast.Variable); ok {
-			p.fail(e.Bounds().Start, CodeSyntax, "REMOVE takes away properties and labels",
-				"write v.key or v:Label, or DELETE to delete the whole")
+			p.fail(e.Bounds().Start, CodeSyntax, "REMOVE applies to properties and labels",
+				"write v.key or v:Label, or use DELETE to delete the element")
 		}
 		r.Items = append(r.Items, e)
 		if !p.accept(tokComma) {

@@ -98,7 +98,7 @@ func (b *binder) hidden(what string, kind VarKind) *Slot {
 func (b *binder) lookup(at ast.Span, name string) *Slot {
 	slot := b.scope.slots[name]
 	if slot == nil {
-		b.fail(at, parse.CodeUnsupported, "compute it in a WITH before",
+		b.fail(at, parse.CodeUnsupported, "compute it in a preceding WITH",
 			"variable %s cannot be used here yet", name)
 	}
 	b.touched = b.touched || b.local[slot.N]

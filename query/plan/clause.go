@@ -45,8 +45,8 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 	if stmt.AsOf != nil {
 		b := &binder{shared: s, scope: newScope()}
 		if q.AsOf = b.expr(stmt.AsOf); q.Writes {
-			b.fail(stmt.AsOf.Bounds(), parse.CodeComposition, "leave out AS OF",
-				"the past cannot be changed")
+			b.fail(stmt.AsOf.Bounds(), parse.CodeComposition, "remove AS OF",
+				"cannot write to a past state")
 		}
 	}
 	for i := range stmt.Parts {
@@ -196,7 +196,7 @@ func (b *binder) procedure(c *ast.Call) ([]Op, []column) {
 		known, _ = find(c.Procedure.Text)
 	}
 	if known == nil {
-		b.fail(c.Procedure.Span, check.CodeProcedure, "", "there is no procedure %s", c.Procedure.Text)
+		b.fail(c.Procedure.Span, check.CodeProcedure, "", "unknown procedure %s", c.Procedure.Text)
 	}
 	op := &Procedure{Signature: known, Args: b.exprs(c.Args)}
 	if c.Implicit {

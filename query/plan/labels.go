@@ -271,7 +271,7 @@ func (b *binder) types(l *ast.Labels) Types {
 			for _, e := range graph.EdgeTypes {
 				names = append(names, e.Name)
 			}
-			b.doubt(DoubtType, n, "the query met no edge of the type", names)
+			b.doubt(DoubtType, n, "the query found no edge of type", names)
 		}
 	})
 	t := typesOf(l, b.shared.text[l.Start:l.End])
@@ -297,6 +297,6 @@ func (b *binder) checkProperty(kind VarKind, key ast.Name) (doubts bool) {
 		}
 		names = append(names, p.Name)
 	}
-	b.doubt(DoubtProperty, key, "nothing that the query read has a property", names)
+	b.doubt(DoubtProperty, key, "no element read by the query has the property", names)
 	return true
 }

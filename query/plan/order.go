@@ -52,8 +52,8 @@ func (m *matchPlan) run() {
 	m.flush()
 	for _, c := range m.conds {
 		if !c.used {
-			m.fail(ast.Span{}, parse.CodeUnsupported, "write it into a WITH after the pattern",
-				"the condition %s has no place in the plan", Text(c.expr))
+			m.fail(ast.Span{}, parse.CodeUnsupported, "move it to a WITH after the pattern",
+				"cannot plan the condition %s", Text(c.expr))
 		}
 	}
 }

@@ -175,7 +175,7 @@ func (b *binder) aggregate(e *ast.Func, f *value.AggregateFunction) Expr {
 	}
 	if len(b.pending) > 0 && repeats != nil {
 		b.fail(e.Span, parse.CodeUnsupported, "return it under a name and order by the name",
-			"an aggregate over a subquery cannot stand here")
+			"an aggregate over a subquery is not allowed here")
 	}
 	g.before = append(g.before, b.pending...)
 	b.agg, b.scope, b.repeats, b.pending = g, scope, repeats, pending

@@ -71,14 +71,14 @@ var ErrRows = errors.New("too many rows")
 // RowLimit is the error for an answer of more than n rows.
 func RowLimit(n int) error {
 	return &graph.Error{Op: opRun, Kind: graph.KindLimit, Reason: graph.ReasonRows, Err: rowsError(n),
-		Remedy: "add LIMIT, raise max_rows, or allow a partial answer"}
+		Remedy: "add LIMIT, raise --limit (API: max_rows), or use --allow-partial"}
 }
 
 // rowsError is the number of rows that were too few.
 type rowsError int
 
 // Error says what the answer has.
-func (e rowsError) Error() string { return fmt.Sprintf("the answer has more than %d rows", int(e)) }
+func (e rowsError) Error() string { return fmt.Sprintf("the result has more than %d rows", int(e)) }
 
 // Is makes rowsError an ErrRows.
 func (e rowsError) Is(target error) bool { return target == ErrRows }
@@ -86,15 +86,16 @@ func (e rowsError) Is(target error) bool { return target == ErrRows }
 func edgeLimit(n int64) error {
 	return graph.Errorf(opRun, graph.KindLimit, "the query visits more than %d edges", n).
 		WithReason(graph.ReasonEdges).
-		WithRemedy("name edge types, bound the length of paths, raise max_edges, " +
-			"or allow a partial answer")
+		WithRemedy("specify edge types, limit the path length, raise --max-edges (API: max_edges), or " +
+			"use --allow-partial")
 }
 
 func memoryLimit(n int64) error {
 	return graph.Errorf(opRun, graph.KindLimit,
-		"the query holds more than its budget of %s of memory", graph.Size(n)).
+		"the query exceeds its budget of %s of memory", graph.Size(n)).
 		WithReason(graph.ReasonMemory).
-		WithRemedy("narrow the pattern, add LIMIT, collect less, or allow a partial answer")
+		WithRemedy(
+			"narrow the pattern, add LIMIT, collect less, or use --allow-partial (API: allow_partial)")
 }
 
 // contextError turns the end of ctx into an error of its kind; nil if ctx goes on.
@@ -104,8 +105,8 @@ func contextError(ctx context.Context) error {
 		return nil
 	case errors.Is(err, context.DeadlineExceeded):
 		return (&graph.Error{Op: opRun, Kind: graph.KindDeadline, Reason: graph.ReasonTimeout,
-			Msg: "the deadline ended the query"}).
-			WithRemedy("narrow the query, raise the deadline, or allow a partial answer")
+			Msg: "the query exceeded its deadline"}).
+			WithRemedy("narrow the query, raise --timeout (API: the deadline), or use --allow-partial")
 	default:
 		return &graph.Error{Op: opRun, Kind: graph.KindCanceled, Msg: "the query was canceled"}
 	}

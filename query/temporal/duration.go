@@ -71,7 +71,7 @@ func DurationFromMap(m map[string]any) (Duration, error) {
 	for _, name := range slices.Sorted(maps.Keys(m)) { // the order counts for sums of fractions
 		unit, ok := units[name]
 		if !ok {
-			return Duration{}, fmt.Errorf("there is no unit %q", name)
+			return Duration{}, fmt.Errorf("unknown unit %q", name)
 		}
 		switch v := m[name].(type) {
 		case int64:
@@ -108,7 +108,7 @@ func ParseDuration(text string) (Duration, error) {
 		groups = groups[1:]
 	}
 	if groups == nil || strings.HasSuffix(text, "P") || strings.HasSuffix(text, "T") {
-		return Duration{}, fmt.Errorf("%q is no duration; write it as P5M14DT16H12M10.5S", text)
+		return Duration{}, fmt.Errorf("invalid duration %q; write it as P5M14DT16H12M10.5S", text)
 	}
 	var a amount
 	for i, name := range names {

@@ -189,4 +189,4 @@ func offsetText(offset int64) string {
 	return text
 }
 
-var errNoDate = errors.New("a date is needed: give year, or date: another value that has one")
+var errNoDate = errors.New("a date is required: set the year or date field")

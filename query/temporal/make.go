@@ -177,7 +177,7 @@ func truncated(unit string, day, nano int64) (int64, int64, error) {
 	}
 	start, ok := starts[unit]
 	if !ok {
-		return 0, 0, fmt.Errorf("there is no unit %q", unit)
+		return 0, 0, fmt.Errorf("unknown unit %q", unit)
 	}
 	return start, 0, nil
 }

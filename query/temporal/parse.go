@@ -42,7 +42,7 @@ func parseDate(text string) (int64, error) {
 		}
 		return dateOf(m, nil)
 	}
-	return 0, fmt.Errorf("%q is no date; write it as 1984-10-11", text)
+	return 0, fmt.Errorf("invalid date %q; write it as 1984-10-11", text)
 }
 
 var (
@@ -53,7 +53,7 @@ var (
 func parseTime(text string) (int64, error) {
 	groups := timeForm.FindStringSubmatch(text)
 	if groups == nil {
-		return 0, fmt.Errorf("%q is no time; write it as 12:31:14.645", text)
+		return 0, fmt.Errorf("invalid time %q; write it as 12:31:14.645", text)
 	}
 	m := parts{}
 	for i, name := range []string{"hour", "minute", "second"} {
@@ -79,7 +79,7 @@ func parseZone(text string, zones Zones) (*time.Location, error) {
 	if groups == nil {
 		zone, err := zones(text)
 		if err != nil || text == "" {
-			return nil, fmt.Errorf("there is no time zone %q; write +01:00 or Europe/Stockholm", text)
+			return nil, fmt.Errorf("unknown time zone %q; write +01:00 or Europe/Stockholm", text)
 		}
 		return zone, nil
 	}

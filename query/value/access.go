@@ -90,7 +90,7 @@ func alive(deleted bool, v any) error {
 		return nil
 	}
 	return Errorf(EntityNotFound, DeletedEntityAccess,
-		"%s was deleted by this query: read what is needed of it before", describe(v))
+		"%s was deleted by this query: read its properties before DELETE", describe(v))
 }
 
 // Index is v[key]: an element of a list, counted from the end if negative, or a property.
@@ -223,7 +223,7 @@ func (p *Patterns) Matches(a, b any) (any, error) {
 		var err error
 		if re, err = regexp.Compile("^(?:" + pattern + ")$"); err != nil {
 			return nil, Errorf(ArgumentError, InvalidArgumentValue,
-				"the regular expression %q cannot be read: %v (the syntax is RE2's)", pattern, err)
+				"invalid regular expression %q: %v (the syntax is RE2's)", pattern, err)
 		}
 		const most = 1000 // expressions that are made of properties may be many
 		if p.read == nil || len(p.read) == most {

@@ -61,7 +61,7 @@ func rangeList(env *Env, args []any) (any, error) {
 	for i := from; (step > 0 && i <= to) || (step < 0 && i >= to); i += step {
 		if int64(len(out)) == limit {
 			return nil, Errorf(ArgumentError, NumberOutOfRange,
-				"range makes at most %d numbers; take a greater step", limit)
+				"range returns at most %d numbers; use a larger step", limit)
 		}
 		out = append(out, i)
 		if next := i + step; (next > i) != (step > 0) { // the next would not fit into 64 bits

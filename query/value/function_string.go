@@ -69,7 +69,7 @@ func cut(name string, where part) func(*Env, []any) (any, error) {
 				return nil, badArgument(name, a, "an integer")
 			}
 			if n < 0 {
-				return nil, Errorf(ArgumentError, NumberOutOfRange, "%s takes no negative number: %d",
+				return nil, Errorf(ArgumentError, NumberOutOfRange, "%s does not accept a negative number: %d",
 					name, n)
 			}
 			numbers = append(numbers, int(min(n, math.MaxInt32)))

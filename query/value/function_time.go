@@ -59,7 +59,8 @@ func makeInstant(k temporal.Kind) func(*Env, []any) (any, error) {
 			return checkedTime(temporal.FromMap(k, map[string]any{"datetime": v}, env.Zones))
 		}
 		return nil, Errorf(TypeError, InvalidArgumentValue,
-			"dates and times are made of a string, a map or another one, not of %s", describe(args[0]))
+			"a date or time is built from a string, a map or another temporal value, not %s",
+			describe(args[0]))
 	}
 }
 

@@ -46,5 +46,6 @@ const CellBytes = 16
 const maxText = 8 << 20
 
 func tooLong(by string) error {
-	return Errorf(ArgumentError, NumberOutOfRange, "%s makes strings of at most %d bytes", by, maxText)
+	return Errorf(ArgumentError, NumberOutOfRange, "%s returns strings of at most %d bytes",
+		by, maxText)
 }

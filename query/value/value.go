@@ -143,8 +143,8 @@ func Check(name string, v any) error {
 		}
 	default:
 		if KindOf(v) == kindInvalid {
-			return Errorf(TypeError, InvalidArgumentType, "%s is a %T, which is no value of Cypher: "+
-				"give nil, bool, int64, float64, string, []any or map[string]any", name, v)
+			return Errorf(TypeError, InvalidArgumentType, "%s is a %T, which is not a Cypher value: use "+
+				"nil, bool, int64, float64, string, []any or map[string]any", name, v)
 		}
 	}
 	return nil

@@ -47,7 +47,7 @@ func Verify(dir string, o *Options) error {
 func (o *Options) open(dir string, fresh bool) (db *pebble.DB, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			db, err = nil, fmt.Errorf("the storage engine gave up: %v", r)
+			db, err = nil, fmt.Errorf("the storage engine failed: %v", r)
 		}
 	}()
 	p := o.engine(dir, &witness{FS: o.FS, dir: dir, log: o.Logger})

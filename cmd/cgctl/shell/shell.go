@@ -16,17 +16,17 @@ import (
 )
 
 // Help lists what can be entered.
-const Help = `A query may take several lines and ends in a semicolon.
+const Help = `A query may span several lines and ends with a semicolon.
   :param name=value   set a parameter ($name in queries); the value is JSON, else a string
   :param              list the parameters
   :explain QUERY;     show the plan of a query
-  :profile QUERY;     run it and show what each step of the plan took
-  :callers SYMBOL     and :callees, :impact, :symbol, :search: the commands of that name
-  :use CONTEXT        ask another cluster of the configuration file
+  :profile QUERY;     run a query and show the cost of each plan step
+  :callers SYMBOL     run that cgctl command; also :callees, :impact, :symbol, :search
+  :use CONTEXT        switch to another context
   :source FILE        run the statements of a file
-  :help               this text
-  :quit               leave (also Ctrl-D)
-Tab completes names of the cluster's schema; Ctrl-C ends a query.
+  :help               show this help
+  :quit               exit (also Ctrl-D)
+Tab completes schema names; Ctrl-C cancels a query.
 `
 
 // Cluster is whom a shell asks. Answers are printed by it.
@@ -75,7 +75,7 @@ func Run(ctx context.Context, o Options) error {
 		s.lines = newPlain(o.In)
 		return s.script(ctx)
 	}
-	fmt.Fprintln(o.Err, "# :help lists what can be asked; a query ends in a semicolon")
+	fmt.Fprintln(o.Err, "# type :help for commands; end a query with a semicolon")
 	s.lines = newTerminal(s)
 	return s.interactive(ctx)
 }
@@ -108,7 +108,7 @@ func (s *shell) interactive(ctx context.Context) error {
 			if err != nil {
 				s.Show(err)
 			} else if !strings.HasPrefix(statement, ":") {
-				fmt.Fprintf(s.Err, "# %s with the way here\n", took.Round(time.Millisecond/10))
+				fmt.Fprintf(s.Err, "# %s round trip\n", took.Round(time.Millisecond/10))
 			}
 		}
 	}
@@ -182,7 +182,7 @@ func (s *shell) command(ctx context.Context, verb, rest string) error {
 	if slices.Contains(commands, verb) {
 		return s.Cluster.Run(ctx, verb[1:], rest)
 	}
-	return refuse("there is no command %s", verb).WithRemedy(":help lists them")
+	return refuse("unknown command %s", verb).WithRemedy(":help lists them")
 }
 
 func (s *shell) param(text string) error {
@@ -211,7 +211,7 @@ const deepest = 8
 // source runs a file as a script with the shell's parameters.
 func (s *shell) source(ctx context.Context, name string) error {
 	if s.depth == deepest {
-		return refuse("%s: files run each other without end", name)
+		return refuse("%s: :source is nested too deeply", name)
 	}
 	f, err := os.Open(name)
 	if err != nil {
