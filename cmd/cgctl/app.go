@@ -52,6 +52,8 @@ type readFlags struct {
 	partial bool
 	repo    string
 	asOf    string
+	edges   uint64
+	memory  sizeFlag
 }
 
 // Main runs cgctl and returns its exit code.
@@ -82,6 +84,7 @@ func (a *app) command() *cobra.Command {
 		Short:         "Query, load and manage a codegraph cluster",
 		SilenceErrors: true, SilenceUsage: true,
 		Version: version,
+		Example: "  cgctl dev up\n  cgctl ingest .\n  cgctl callers Store.Put",
 		PersistentPreRunE: func(*cobra.Command, []string) (err error) {
 			a.ran = true
 			if err := checkOutput(a.flags.output); err != nil {
@@ -102,7 +105,7 @@ func (a *app) command() *cobra.Command {
 		"connect only to the given addresses, for use behind a load balancer")
 	f.StringVarP(&a.flags.output, "output", "o", "table", "output format: table, json or yaml")
 	f.BoolVar(&a.flags.noHeaders, "no-headers", false, "omit table headers")
-	f.DurationVar(&a.flags.timeout, "timeout", 0,
+	f.Var((*durationFlag)(&a.flags.timeout), "timeout",
 		"time limit, such as 30s or 5m (default: the server's limit)")
 	root.AddGroup(&cobra.Group{ID: "ask", Title: "Query:"},
 		&cobra.Group{ID: "fill", Title: "Load:"},
@@ -126,7 +129,8 @@ func (a *app) addGroup(root *cobra.Command, group string, commands ...*cobra.Com
 
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{Use: "version", Args: cobra.NoArgs,
-		Short: "Print the version and the supported languages",
+		Example: "  cgctl version",
+		Short:   "Print the version and the supported languages",
 		RunE: func(*cobra.Command, []string) error {
 			var read []string
 			for _, l := range ingest.Languages() {
@@ -146,12 +150,15 @@ func noun(use, short string, verbs ...*cobra.Command) *cobra.Command {
 			return usageError{fmt.Errorf("%s needs one of the commands above", cmd.CommandPath())}
 		}}
 	c.AddCommand(verbs...)
+	c.Example = verbs[0].Example
 	return c
 }
 
 func (r *readFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.Uint32Var(&r.limit, "limit", 0, "maximum number of rows; truncation is reported")
+	f.Uint64Var(&r.edges, "max-edges", 0, "maximum number of edges to visit (default 10000000)")
+	f.Var(&r.memory, "max-memory", "memory budget of the query (default 256MiB)")
 	f.BoolVar(&r.strong, "strong", false, "linearizable read: see every acknowledged write")
 	f.StringVar(&r.asOf, "as-of", "", "read a past state: an ingested [REPO@]COMMIT, a result's "+
 		"timestamp, a date (2026-01-02 is midnight UTC) or a time (2026-01-02T15:04:05Z)")
@@ -166,6 +173,7 @@ func (r *readFlags) registerRepo(cmd *cobra.Command) {
 
 func (r *readFlags) options() *queryv1.ReadOptions {
 	o := &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_SNAPSHOT, MaxRows: r.limit,
+		MaxEdges: r.edges, MaxMemory: uint64(r.memory),
 		AllowPartial: r.partial || r.limit > 0} // who names a limit wants what is within it
 	if r.strong {
 		o.Mode = queryv1.ReadMode_READ_MODE_STRONG

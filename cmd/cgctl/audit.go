@@ -24,7 +24,8 @@ func (a *app) repoAuditCommand() *cobra.Command {
 	var files int
 	var seed uint64
 	cmd := &cobra.Command{Use: "audit [PATH]",
-		Short: "Check the stored graph against the source files",
+		Example: "  cgctl repo audit ~/src/shop --files 500",
+		Short:   "Check the stored graph against the source files",
 		Long: "Analyze a random sample of the files at PATH (default: the current directory) from " +
 			"scratch and compare the result with the stored graph. The working tree must be unchanged " +
 			"since it was ingested. Files that differ are listed and counted in the cluster's metrics, " +
@@ -55,6 +56,7 @@ func (a *app) repoAuditCommand() *cobra.Command {
 	f.StringVar(&name, "name", "", "repository name (default: as for ingest)")
 	f.IntVar(&files, "files", auditFiles, "number of files to check; 0 checks all")
 	f.Uint64Var(&seed, "seed", rand.Uint64(), "seed for the sample (default: random)")
+	f.Lookup("seed").DefValue = "0" // keeps the random value out of the help
 	return cmd
 }
 

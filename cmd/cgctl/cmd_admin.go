@@ -13,7 +13,8 @@ import (
 
 func (a *app) statusCommand() *cobra.Command {
 	return &cobra.Command{Use: "status", Short: "Show cluster health", Args: cobra.NoArgs,
-		Long: "Show cluster health as seen by one node. The exit code is 5 if it is not ready.",
+		Example: "  cgctl status -o json",
+		Long:    "Show cluster health as seen by one node. The exit code is 5 if it is not ready.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				s, err := c.Status(ctx)
@@ -55,6 +56,7 @@ func statusTable(s *adminv1.StatusResponse) *table {
 
 func (a *app) nodeCommand() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "List the nodes", Args: cobra.NoArgs,
+		Example: "  cgctl node list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Nodes(ctx)
@@ -90,7 +92,8 @@ func nodeTable(nodes []*adminv1.Node) *table {
 func (a *app) shardCommand() *cobra.Command {
 	var digests bool
 	list := &cobra.Command{Use: "list", Short: "List the shards with their replicas",
-		Args: cobra.NoArgs,
+		Example: "  cgctl shard list --digests",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Shards(ctx, digests)

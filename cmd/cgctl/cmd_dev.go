@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -40,6 +41,8 @@ func (d *devFlags) context() string {
 func (a *app) devCommand() *cobra.Command {
 	var d devFlags
 	up := &cobra.Command{Use: "up [-- CODEGRAPHD-FLAG...]", Short: "Start a cluster on this machine",
+		Example: "  cgctl dev up\n" +
+			"  cgctl dev up --nodes 1 -- --retention 7d",
 		Long: "Start a local cluster of codegraphd processes with generated TLS certificates, and " +
 			"make it the current context. Arguments after -- are passed to every node. --insecure " +
 			"disables TLS.",
@@ -48,18 +51,23 @@ func (a *app) devCommand() *cobra.Command {
 	up.Flags().IntVar(&d.basePort, "base-port", devBasePort,
 		"first port; node k uses four ports starting at base + 10(k-1)")
 	down := &cobra.Command{Use: "down", Short: "Stop the local cluster and keep its data",
-		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error { return a.devDown(&d) }}
+		Example: "  cgctl dev down --purge",
+		Args:    cobra.NoArgs,
+		RunE:    func(*cobra.Command, []string) error { return a.devDown(&d) }}
 	down.Flags().BoolVar(&d.purge, "purge", false, "also delete the data")
 	status := &cobra.Command{Use: "status", Short: "List the local cluster's processes",
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.devStatus(cmd.Context(), &d) }}
+		Example: "  cgctl dev status",
+		Args:    cobra.NoArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.devStatus(cmd.Context(), &d) }}
 	cmd := noun("dev", "Run a local development cluster (Linux only)", up, down, status)
 	cmd.PersistentFlags().StringVar(&d.dir, "dir", devDir, "cluster directory")
 	return cmd
 }
 
 func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
+	if runtime.GOOS != "linux" { // node processes are tracked through /proc
+		return invalid("`cgctl dev` requires Linux").WithRemedy("run one node with `codegraphd dev`")
+	}
 	began := time.Now()
 	fresh := !localcluster.Exists(d.dir)
 	c, err := a.devCluster(cmd, d, args)

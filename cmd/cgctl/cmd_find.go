@@ -16,6 +16,7 @@ func (a *app) pathCommand() *cobra.Command {
 	var types []string
 	var depth uint32
 	cmd := &cobra.Command{Use: "path FROM TO", Short: "Find a shortest path between two symbols",
+		Example: "  cgctl path checkout Store.Put --depth 5",
 		Long: "Find a shortest path between two symbols, from caller to callee unless --type selects " +
 			"other edges." + refHelp, Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,7 +78,7 @@ func (a *app) searchCommand() *cobra.Command {
 			}
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.SearchSymbols(ctx, &queryv1.SearchSymbolsRequest{Text: args[0],
-					Mode: how, Kinds: kinds, Repo: read.repo, Options: read.options()})
+					Mode: how, Kinds: canonicalKinds(kinds), Repo: read.repo, Options: read.options()})
 				if err != nil {
 					return err
 				}

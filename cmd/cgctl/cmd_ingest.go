@@ -28,6 +28,8 @@ type ingestJob struct {
 func (a *app) ingestCommand() *cobra.Command {
 	var job ingestJob
 	cmd := &cobra.Command{Use: "ingest [PATH]", Short: "Ingest a repository's working tree",
+		Example: "  cgctl ingest .\n" +
+			"  cgctl ingest ~/src/shop --name shop --scip index.scip",
 		Long: "Ingest the working tree at PATH (default: the current directory). The new revision " +
 			"becomes visible atomically. Later runs write only what changed.",
 		Args: cobra.MaximumNArgs(1),

@@ -30,6 +30,7 @@ func (a *app) jobCommand() *cobra.Command {
 func (a *app) jobListCommand() *cobra.Command {
 	var repo string
 	cmd := &cobra.Command{Use: "list", Short: "List jobs, oldest first", Args: cobra.NoArgs,
+		Example: "  cgctl job list --repo shop",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				filter := ""
@@ -119,6 +120,7 @@ func progressBar(j *adminv1.Job) string {
 func (a *app) jobShowCommand() *cobra.Command {
 	var wait bool
 	cmd := &cobra.Command{Use: "show JOB", Short: "Show one job", Args: cobra.ExactArgs(1),
+		Example: "  cgctl job show 12 --wait",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := operationName(args[0])
 			if wait {
@@ -174,6 +176,7 @@ func jobDetails(op *longrunningpb.Operation) *table {
 
 func (a *app) jobCancelCommand() *cobra.Command {
 	return &cobra.Command{Use: "cancel JOB", Args: cobra.ExactArgs(1), Short: "Cancel a job",
+		Example: "  cgctl job cancel 12",
 		Long: "Cancel a job. An ingest job keeps the revisions it has committed. A replica change is " +
 			"rolled back; it cannot be cancelled once removal of the old replica has begun.",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -15,7 +15,8 @@ import (
 func (a *app) leaderCommand() *cobra.Command {
 	var to string
 	transfer := &cobra.Command{Use: "transfer <shard>|all|meta", Args: cobra.ExactArgs(1),
-		Short: "Transfer leadership of a shard or the meta group",
+		Example: "  cgctl shard leader transfer all --to 7c1e",
+		Short:   "Transfer leadership of a shard or the meta group",
 		Long: "Transfer leadership of a shard, all shards or the meta group. The target must be a " +
 			"reachable, up-to-date voter. Automatic balancing leaves it in place for at least ten " +
 			"minutes. Writes pause for a few milliseconds.",

@@ -11,7 +11,8 @@ import (
 
 func (a *app) nodeForgetCommand() *cobra.Command {
 	return &cobra.Command{Use: "forget <node>", Args: cobra.ExactArgs(1),
-		Short: "Permanently remove a dead node",
+		Example: "  cgctl node forget 3fa8",
+		Short:   "Permanently remove a dead node",
 		Long: "Permanently remove a dead node that no longer holds replicas. Its id can never rejoin: " +
 			"to reuse the machine, empty its data directory.\n\nIdentify a node by its id or a " +
 			"unique prefix.",

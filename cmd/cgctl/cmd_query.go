@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/shell"
 )
 
 func (a *app) queryCommand() *cobra.Command {
@@ -18,6 +20,8 @@ func (a *app) queryCommand() *cobra.Command {
 	var params []string
 	var file string
 	cmd := &cobra.Command{Use: "query ['CYPHER']", Short: "Run Cypher statements",
+		Example: "  cgctl query 'MATCH (f:Function {name: $n}) RETURN f.path' --param n=main\n" +
+			"  cgctl query -f report.cypher -o json",
 		Long: "Run Cypher from the argument, --file or standard input (UTF-8 or UTF-16). Statements " +
 			"separated by semicolons run in order, each in its own transaction; the first error or " +
 			"partial result stops the run.",
@@ -31,7 +35,8 @@ func (a *app) queryCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
+			return a.eachStatement(cmd, query, func(ctx context.Context, c *codegraph.Client,
+				query string) error {
 				return a.runQuery(ctx, c, &queryv1.ExecuteRequest{Query: query, Parameters: values,
 					Options: read.options()})
 			})
@@ -59,10 +64,40 @@ func (a *app) queryText(args []string, file string) (string, error) {
 	default:
 		text, err = os.ReadFile(file)
 	}
+	if err == nil {
+		text, err = shell.Decode(text)
+	}
 	if err != nil {
 		return "", invalid("query: %w", err)
 	}
 	return string(text), nil
+}
+
+// eachStatement runs the statements of a script in one session, each with its own timeout, and
+// stops at the first error.
+func (a *app) eachStatement(cmd *cobra.Command, script string,
+	run func(context.Context, *codegraph.Client, string) error) error {
+	statements := shell.Statements(script)
+	if len(statements) < 2 { // sent unchanged, so that error positions match the input
+		return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
+			return run(ctx, c, script)
+		})
+	}
+	return a.connect(cmd.Context(), func(ctx context.Context, c *codegraph.Client) error {
+		for i, statement := range statements {
+			if i > 0 && a.flags.output == formatYAML {
+				fmt.Fprintln(a.out, "---")
+			}
+			ctx, cancel := context.WithTimeout(ctx, cmp.Or(a.flags.timeout, longest))
+			err := run(ctx, c, statement)
+			cancel()
+			if err != nil {
+				fmt.Fprintf(a.err, "# stopped at statement %d of %d\n", i+1, len(statements))
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // parseParams reads name=value pairs.
@@ -118,13 +153,15 @@ func resultTable(res *codegraph.Result) *table {
 func (a *app) explainCommand() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{Use: "explain ['CYPHER']", Short: "Show the plan of a query",
-		Args: cobra.MaximumNArgs(1),
+		Example: "  cgctl explain 'MATCH (a)-[:CALLS]->(b:Method) RETURN a, b'",
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			query, err := a.queryText(args, file)
 			if err != nil {
 				return err
 			}
-			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
+			return a.eachStatement(cmd, query, func(ctx context.Context, c *codegraph.Client,
+				query string) error {
 				return a.explainQuery(ctx, c, query)
 			})
 		}}

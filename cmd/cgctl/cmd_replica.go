@@ -33,14 +33,15 @@ func (a *app) replicaCommand() *cobra.Command {
 	replace := a.replicaChange(adminv1.ReplicaChange_REPLICA_CHANGE_REPLACE, "replace",
 		"Move a replica to a node, or rebuild it in place")
 	c := noun("replica", "Add, remove and replace replicas", add, remove, replace)
-	c.Long = replicaLong
+	c.Long, c.Example = replicaLong, replace.Example
 	return c
 }
 
 func (a *app) replicaChange(change adminv1.ReplicaChange, verb, short string) *cobra.Command {
 	var from string
 	cmd := &cobra.Command{Use: verb + " <shard>|meta|all <node>", Short: short,
-		Args: cobra.ExactArgs(2),
+		Args:    cobra.ExactArgs(2),
+		Example: "  cgctl shard replica " + verb + " 4 7c1e",
 		Long: short + ".\n\nIdentify a node by its id or a unique prefix. \"meta\" is the meta group; " +
 			"\"all\" is the meta group and every shard the change applies to. The command returns once " +
 			"the changes have started; follow or cancel them with `cgctl job`.",
@@ -65,6 +66,7 @@ func (a *app) replicaChange(change adminv1.ReplicaChange, verb, short string) *c
 			})
 		}}
 	if change == adminv1.ReplicaChange_REPLICA_CHANGE_REPLACE {
+		cmd.Example += "\n  cgctl shard replica replace all 7c1e --from 3fa8"
 		cmd.Flags().StringVar(&from, "from", "",
 			"node to move the replica from (default: rebuild it on the same node)")
 	}

@@ -28,6 +28,7 @@ func (a *app) repoCommand() *cobra.Command {
 
 func (a *app) repoListCommand() *cobra.Command {
 	return &cobra.Command{Use: "list", Short: "List the repositories", Args: cobra.NoArgs,
+		Example: "  cgctl repo list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Repositories(ctx, "")
@@ -67,6 +68,7 @@ func oneRepository(ctx context.Context, c *codegraph.Client, name string) (*admi
 
 func (a *app) repoShowCommand() *cobra.Command {
 	return &cobra.Command{Use: "show NAME", Short: "Show one repository", Args: cobra.ExactArgs(1),
+		Example: "  cgctl repo show shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				r, err := oneRepository(ctx, c, args[0])
@@ -136,8 +138,9 @@ func orNone(list []string) string {
 
 func (a *app) repoDeleteCommand() *cobra.Command {
 	return &cobra.Command{Use: "delete NAME", Short: "Delete a repository",
-		Long: "Delete a repository's graph, unregister its source and cancel its jobs.",
-		Args: cobra.ExactArgs(1),
+		Example: "  cgctl repo delete shop",
+		Long:    "Delete a repository's graph, unregister its source and cancel its jobs.",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
 			if a.flags.timeout > 0 {
@@ -179,8 +182,9 @@ func (a *app) repoExportCommand() *cobra.Command {
 	read := &a.read
 	var format string
 	cmd := &cobra.Command{Use: "export NAME",
-		Short: "Export a repository's vertices and edges to standard output",
-		Args:  cobra.ExactArgs(1),
+		Example: "  cgctl repo export shop --format csv",
+		Short:   "Export a repository's vertices and edges to standard output",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w, err := newExporter(format, a.out)
 			if err != nil {

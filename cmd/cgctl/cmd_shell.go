@@ -18,7 +18,8 @@ import (
 
 func (a *app) shellCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "shell", Short: "Start an interactive Cypher shell", Args: cobra.NoArgs,
-		Long: "Start an interactive Cypher shell.\n\n" + shell.Help,
+		Example: "  cgctl shell --strong",
+		Long:    "Start an interactive Cypher shell.\n\n" + shell.Help,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c := &shellCluster{app: a, cmd: cmd, words: map[shell.Kind][]string{}}
 			if err := c.dial(cmd.Context()); err != nil {

@@ -32,7 +32,8 @@ func (a *app) repoAddCommand() *cobra.Command {
 	var order orderFlags
 	req := &adminv1.AddJobRequest{Source: &adminv1.Source{}}
 	cmd := &cobra.Command{Use: "add URL|PATH",
-		Short: "Register a git repository and queue an ingest job",
+		Example: "  cgctl repo add https://example.com/shop.git --history 10 --wait",
+		Short:   "Register a git repository and queue an ingest job",
 		Long: "Register a git URL or local path and queue a job to ingest it. The cluster's workers " +
 			"run the job. Use `cgctl repo sync` to ingest later commits.",
 		Args: cobra.ExactArgs(1),
@@ -57,7 +58,8 @@ func (a *app) repoSyncCommand() *cobra.Command {
 	var order orderFlags
 	req := &adminv1.AddJobRequest{}
 	cmd := &cobra.Command{Use: "sync NAME [REVISION]",
-		Short: "Queue a job to update a registered repository",
+		Example: "  cgctl repo sync shop v1.2.0 --wait",
+		Short:   "Queue a job to update a registered repository",
 		Long: "Queue a job to ingest the latest commit of a registered repository, or the given " +
 			"branch, tag or commit. Nothing is written if that revision is already current.",
 		Args: cobra.RangeArgs(1, 2),

@@ -125,6 +125,8 @@ func (a *app) related(m interface {
 func (a *app) symbolCommand() *cobra.Command {
 	read := &a.read
 	cmd := &cobra.Command{Use: "symbol SYMBOL", Short: "Show one symbol", Args: cobra.ExactArgs(1),
+		Example: "  cgctl symbol Store.Put\n" +
+			"  cgctl symbol store/store.go:42",
 		Long: "Show one symbol." + refHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
@@ -175,7 +177,8 @@ func symbolDetails(s *queryv1.Symbol) *table {
 func (a *app) callersCommand() *cobra.Command {
 	read := &a.read
 	cmd := &cobra.Command{Use: "callers SYMBOL", Short: "List the callers of a symbol",
-		Long: "List the callers of a symbol, with call sites." + refHelp, Args: cobra.ExactArgs(1),
+		Example: "  cgctl callers Store.Put --repo shop",
+		Long:    "List the callers of a symbol, with call sites." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callers(ctx, &queryv1.CallersRequest{Ref: read.ref(args[0]),
@@ -195,6 +198,7 @@ func (a *app) callersCommand() *cobra.Command {
 func (a *app) calleesCommand() *cobra.Command {
 	read := &a.read
 	cmd := &cobra.Command{Use: "callees SYMBOL", Short: "List the symbols that a symbol calls",
+		Example: "  cgctl callees checkout --as-of 2026-12-25",
 		Long: "List the symbols that a symbol calls, with " +
 			"call sites." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -218,7 +222,8 @@ func (a *app) neighborsCommand() *cobra.Command {
 	var types []string
 	var direction string
 	cmd := &cobra.Command{Use: "neighbors SYMBOL", Short: "List the edges of a symbol",
-		Long: "List the edges of a symbol." + refHelp, Args: cobra.ExactArgs(1),
+		Example: "  cgctl neighbors Store --type IMPLEMENTS --direction in",
+		Long:    "List the edges of a symbol." + refHelp, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			towards, err := parseDirection(direction)
 			if err != nil {
@@ -250,7 +255,7 @@ func upper(types []string) []string {
 }
 
 func parseDirection(s string) (queryv1.Direction, error) {
-	switch s {
+	switch strings.ToLower(s) {
 	case "both":
 		return queryv1.Direction_DIRECTION_UNSPECIFIED, nil
 	case "in":
@@ -265,8 +270,9 @@ func (a *app) impactCommand() *cobra.Command {
 	read := &a.read
 	var depth uint32
 	cmd := &cobra.Command{Use: "impact SYMBOL", Short: "List the symbols that a change may affect",
-		Long: "List the symbols that a change to SYMBOL may affect, nearest first." + refHelp,
-		Args: cobra.ExactArgs(1),
+		Example: "  cgctl impact Store.Put --depth 3",
+		Long:    "List the symbols that a change to SYMBOL may affect, nearest first." + refHelp,
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Impact(ctx, &queryv1.ImpactRequest{Ref: read.ref(args[0]),

@@ -14,7 +14,8 @@ import (
 
 func (a *app) verifyCommand() *cobra.Command {
 	return &cobra.Command{Use: "verify <shard>...|all", Args: cobra.MinimumNArgs(1),
-		Short: "Compare the replicas of shards",
+		Example: "  cgctl shard verify all",
+		Short:   "Compare the replicas of shards",
 		Long: "Compare the replicas of each shard at the same log index, without interrupting " +
 			"service. The cluster also does this every hour. A replica that differs from the majority " +
 			"is taken out of service and replaced; see \"cgctl job list\".",

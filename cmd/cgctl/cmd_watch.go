@@ -19,6 +19,7 @@ import (
 func (a *app) watchCommand() *cobra.Command {
 	w := watch{app: a}
 	cmd := &cobra.Command{Use: "watch [PATH]", Short: "Ingest files as they are saved",
+		Example: "  cgctl watch ~/src/shop",
 		Long: "Ingest the working tree at PATH (default: the current directory), then ingest each " +
 			"file as it is saved and print a line per update. Resolution state stays in memory: about " +
 			"0.8 GB for 1.8 million lines of Go.",

@@ -30,6 +30,7 @@ type workFlags struct {
 func (a *app) jobWorkCommand() *cobra.Command {
 	var w workFlags
 	cmd := &cobra.Command{Use: "work", Short: "Run an ingest worker",
+		Example: "  cgctl job work --memory-mib 4Gi --idle 10m",
 		Long: "Run queued ingest jobs one at a time: clone or fetch the repository, then ingest it. " +
 			"Nodes start their own workers (codegraphd --workers); additional workers can run on any " +
 			"machine.",
@@ -38,10 +39,12 @@ func (a *app) jobWorkCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&w.cache, "cache", "",
 		"directory for this worker's clones (default: in the user cache directory)")
-	f.DurationVar(&w.idle, "idle", 0, "exit after this long without a job (default: never)")
-	f.Int64Var(&w.memory, "memory-mib", 0, "soft memory limit, in MiB or with a unit; the worker "+
-		"exits at about twice this value (default: no limit)")
-	f.Int64Var(&w.maxSize, "max-size-mib", 0,
+	f.Var((*durationFlag)(&w.idle), "idle",
+		"exit after this long without a job (default: never)")
+	f.Var((*mibFlag)(&w.memory), "memory-mib",
+		"soft memory limit, in MiB or with a unit; the worker "+
+			"exits at about twice this value (default: no limit)")
+	f.Var((*mibFlag)(&w.maxSize), "max-size-mib",
 		"maximum repository size, in MiB or with a unit (default: 16GiB)")
 	f.BoolVar(&w.untilEOF, "until-eof", false, "exit when standard input is closed")
 	return cmd

@@ -7,6 +7,8 @@ package main
 import (
 	"os"
 	"runtime/debug"
+
+	"github.com/codegraphdb/codegraph/internal/buildinfo"
 )
 
 // version is set by the linker.
@@ -20,6 +22,7 @@ const (
 )
 
 func main() {
+	version = buildinfo.Version(version)
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(lateCollection)
 	}

@@ -220,6 +220,6 @@ func toValues(in []any) []*queryv1.Value {
 
 // isTerminal tells whether a file is a terminal.
 func isTerminal(f *os.File) bool {
-	_, err := unix.IoctlGetTermios(int(f.Fd()), unix.TCGETS)
+	_, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ)
 	return err == nil
 }

@@ -52,18 +52,22 @@ type command struct {
 
 func (c *command) root() *cobra.Command {
 	root := &cobra.Command{Use: "codegraphd", Short: "Run a node of a codegraph cluster",
-		SilenceUsage: true, SilenceErrors: true}
+		Example:      "  codegraphd dev",
+		SilenceUsage: true, SilenceErrors: true, Version: version}
 	root.AddCommand(c.startCommand(), c.devCommand(), versionCommand())
 	return root
 }
 
 func versionCommand() *cobra.Command {
 	return &cobra.Command{Use: "version", Short: "Print the version", Args: cobra.NoArgs,
-		Run: func(cmd *cobra.Command, _ []string) { fmt.Fprintln(cmd.OutOrStdout(), version) }}
+		Example: "  codegraphd version",
+		Run:     func(cmd *cobra.Command, _ []string) { fmt.Fprintln(cmd.OutOrStdout(), version) }}
 }
 
 func (c *command) startCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "start", Short: "Run a node", Args: cobra.NoArgs,
+		Example: "  codegraphd start --config /etc/codegraph.yaml\n" +
+			"  codegraphd start --data-dir data --bootstrap-expect 1 --memory-limit 4Gi",
 		Long: "Run a node until SIGTERM or SIGINT. Every flag is also a key in the YAML file\ngiven " +
 			"by --config and an environment variable (CODEGRAPH_DATA_DIR for --data-dir).\nFlags " +
 			"override the environment, which overrides the file."}
@@ -96,7 +100,8 @@ func given(cmd *cobra.Command) map[string]string {
 // devCommand runs a single node on loopback; its data stays in a directory of the user.
 func (c *command) devCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "dev", Short: "Run a single-node cluster with default settings",
-		Args: cobra.NoArgs}
+		Example: "  codegraphd dev --retention 7d",
+		Args:    cobra.NoArgs}
 	addSettings(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		flags := given(cmd)

@@ -21,6 +21,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/codegraphdb/codegraph/internal/units"
 	"github.com/codegraphdb/codegraph/node"
 	"github.com/codegraphdb/codegraph/node/settings"
 )
@@ -244,7 +245,7 @@ func TestStatefulSetArguments(t *testing.T) {
 		t.Errorf("--advertise-host %s is no name of the Service %s", o.AdvertiseHost,
 			d.set.Spec.ServiceName)
 	}
-	limit, err := settings.ParseSize(d.pod.Resources.Limits["memory"] + "B")
+	limit, err := units.ParseSize(d.pod.Resources.Limits["memory"])
 	if err != nil || limit*3/4 < o.MemoryLimit || o.CacheSize*2 > o.MemoryLimit {
 		t.Errorf("memory: container %s, limit %d, cache %d, %v", d.pod.Resources.Limits["memory"],
 			o.MemoryLimit, o.CacheSize, err)

@@ -20,6 +20,8 @@ const layers = `
 0 |                                       < internal/invariants
 0 |                                       < internal/planted
 0 |                                       < internal/eventually
+0 |                                       < internal/units
+0 |                                       < internal/buildinfo
 0 |                                       < graph/camel
 0 |                                       < graph/wire
 0 | graph/camel graph/wire                < graph
@@ -94,7 +96,7 @@ const layers = `
 
 3 | graph api api/...                     < node/transport
 3 | graph cluster raftlog                 < node/host
-3 | graph cluster node/host node/datadir < node/settings
+3 | graph cluster node/host node/datadir internal/units < node/settings
 3 | graph raftlog                         < node/datadir
 3 | graph txn cluster                     < node/oracle
 3 | graph shard cluster                   < node/retention
@@ -147,11 +149,11 @@ const layers = `
 4 | codegraph graph api api/... internal/testcluster internal/localcluster chaos/history
     chaos/check chaos/report < chaos
 
-5 | node node/settings graph              < cmd/codegraphd
+5 | node node/settings graph internal/units internal/buildinfo < cmd/codegraphd
 5 | graph                                 < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
-    cmd/cgctl/shell cmd/cgctl/saves < cmd/cgctl
+    cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint

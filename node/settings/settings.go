@@ -6,12 +6,12 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/units"
 	"github.com/codegraphdb/codegraph/node/datadir"
 )
 
@@ -62,25 +62,25 @@ var All = []Setting{
 	{"insecure", "false", "allow serving without TLS on any address; for testing only",
 		func(o *Options, v string) (err error) { o.Insecure, err = strconv.ParseBool(v); return }},
 	{"cache-size", "256MiB", "size of the block cache shared by all shards; excludes memtables",
-		func(o *Options, v string) (err error) { o.CacheSize, err = ParseSize(v); return }},
+		func(o *Options, v string) (err error) { o.CacheSize, err = units.ParseSize(v); return }},
 	{"memory-limit", "2GiB", "soft memory limit of the process",
-		func(o *Options, v string) (err error) { o.MemoryLimit, err = ParseSize(v); return }},
+		func(o *Options, v string) (err error) { o.MemoryLimit, err = units.ParseSize(v); return }},
 	{"topology-size", "0",
 		"size of the topology cache used by multi-hop traversals; 0 means a quarter of memory-limit",
-		func(o *Options, v string) (err error) { o.TopologySize, err = ParseSize(v); return }},
+		func(o *Options, v string) (err error) { o.TopologySize, err = units.ParseSize(v); return }},
 	{"slow-query", "1s", "log queries slower than this, with their plans; 0 disables the log",
-		func(o *Options, v string) (err error) { o.SlowQuery, err = time.ParseDuration(v); return }},
+		func(o *Options, v string) (err error) { o.SlowQuery, err = units.ParseDuration(v); return }},
 	{"workers", "-1", "number of ingest worker processes; -1 means one if cgctl is in the same " +
 		"directory as codegraphd", setWorkers},
 	{"worker-memory", "2GiB",
 		"soft memory limit per ingest worker; the worker exits at about twice this value",
-		func(o *Options, v string) (err error) { o.WorkerMemory, err = ParseSize(v); return }},
+		func(o *Options, v string) (err error) { o.WorkerMemory, err = units.ParseSize(v); return }},
 	{"retention", "24h", "how long superseded versions are kept",
-		func(o *Options, v string) (err error) { o.Retention, err = time.ParseDuration(v); return }},
+		func(o *Options, v string) (err error) { o.Retention, err = units.ParseDuration(v); return }},
 	{"scrub-every", "24h", "interval between checksum scrubs of each replica",
-		func(o *Options, v string) (err error) { o.ScrubEvery, err = time.ParseDuration(v); return }},
+		func(o *Options, v string) (err error) { o.ScrubEvery, err = units.ParseDuration(v); return }},
 	{"scrub-rate", "16MiB", "maximum bytes per second read by a scrub",
-		func(o *Options, v string) (err error) { o.ScrubRate, err = ParseSize(v); return }},
+		func(o *Options, v string) (err error) { o.ScrubRate, err = units.ParseSize(v); return }},
 	{"log-level", "info", "log level: debug, info, warn or error",
 		str(func(o *Options) *string { return &o.LogLevel })},
 }
@@ -120,26 +120,6 @@ func number(v string, most int) (int, error) {
 		return 0, fmt.Errorf("%q is not a number from 0 to %d", v, most)
 	}
 	return n, nil
-}
-
-// ParseSize parses bytes: "64MiB", "2GiB", "4096".
-func ParseSize(v string) (int64, error) {
-	units := []struct {
-		suffix string
-		shift  uint
-	}{{"KiB", 10}, {"MiB", 20}, {"GiB", 30}, {"TiB", 40}, {"", 0}}
-	for _, u := range units {
-		digits, ok := strings.CutSuffix(v, u.suffix)
-		if !ok {
-			continue
-		}
-		n, err := strconv.ParseInt(strings.TrimSpace(digits), 10, 64)
-		if err != nil || n < 0 || n > 1<<(62-u.shift) {
-			break
-		}
-		return n << u.shift, nil
-	}
-	return 0, fmt.Errorf("%q is not a size; write 64MiB or 2GiB", v)
 }
 
 // Load makes Options from the flags given, the environment and the configuration file that

@@ -171,20 +171,6 @@ func TestBadSettings(t *testing.T) {
 	}
 }
 
-func TestParseSize(t *testing.T) {
-	for text, want := range map[string]int64{"0": 0, "4096": 4096, "1KiB": 1 << 10,
-		"64MiB": 64 << 20, "2GiB": 2 << 30, "3TiB": 3 << 40, "5 GiB": 5 << 30, "": -1, "x": -1,
-		"-1": -1, "1.5GiB": -1, "64MB": -1, "GiB": -1, "9999999999TiB": -1, "1 2": -1} {
-		got, err := ParseSize(text)
-		if want < 0 && err == nil {
-			t.Errorf("%q: %d, want an error", text, got)
-		}
-		if want >= 0 && (err != nil || got != want) {
-			t.Errorf("%q: %d, %v, want %d", text, got, err, want)
-		}
-	}
-}
-
 // The keys are part of the interface: scripts, manifests and files depend on them.
 func TestSettingKeys(t *testing.T) {
 	want := strings.Fields(`data-dir config cluster-name listen-client listen-peer listen-gossip
@@ -197,5 +183,16 @@ func TestSettingKeys(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("keys are %q, want %q", got, want)
+	}
+}
+
+func TestUnitsInEverySource(t *testing.T) {
+	file := configFile(t, "retention: 7d\ncache-size: 1.5GiB\nscrub-rate: 1.5e+9\n")
+	env := map[string]string{"CODEGRAPH_MEMORY_LIMIT": "2Gi"}
+	o, err := Load(map[string]string{"config": file, "worker-memory": "2G"},
+		func(key string) string { return env[key] })
+	if err != nil || o.Retention.Hours() != 168 || o.CacheSize != 3<<29 || o.ScrubRate != 15e8 ||
+		o.MemoryLimit != 2<<30 || o.WorkerMemory != 2e9 {
+		t.Errorf("options %+v: %v", o, err)
 	}
 }

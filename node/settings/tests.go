@@ -3,6 +3,7 @@ package settings
 import (
 	"os"
 
+	"github.com/codegraphdb/codegraph/internal/units"
 	"github.com/codegraphdb/codegraph/node/datadir"
 )
 
@@ -12,7 +13,7 @@ const SnapshotBytesName = "CODEGRAPH_SNAPSHOT_BYTES"
 
 // SnapshotBytes returns that size, zero if it is not set.
 func SnapshotBytes() int64 {
-	v, err := ParseSize(os.Getenv(SnapshotBytesName))
+	v, err := units.ParseSize(os.Getenv(SnapshotBytesName))
 	if err != nil {
 		return 0
 	}
@@ -25,7 +26,7 @@ const DiskFloorName = "CODEGRAPH_DISK_FLOOR"
 
 // DiskFloor is the free space below which this process refuses writes.
 func DiskFloor(total uint64) uint64 {
-	if v, err := ParseSize(os.Getenv(DiskFloorName)); err == nil {
+	if v, err := units.ParseSize(os.Getenv(DiskFloorName)); err == nil {
 		return uint64(v)
 	}
 	return datadir.Floor(total)

@@ -95,7 +95,8 @@ func memoryLimit(n int64) error {
 		"the query exceeds its budget of %s of memory", graph.Size(n)).
 		WithReason(graph.ReasonMemory).
 		WithRemedy(
-			"narrow the pattern, add LIMIT, collect less, or use --allow-partial (API: allow_partial)")
+			"narrow the pattern, add LIMIT, raise --max-memory (API: max_memory), " +
+				"or use --allow-partial")
 }
 
 // contextError turns the end of ctx into an error of its kind; nil if ctx goes on.

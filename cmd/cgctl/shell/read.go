@@ -24,7 +24,7 @@ type plain struct {
 const longestLine = 1 << 20
 
 func newPlain(in io.Reader) *plain {
-	p := &plain{in: bufio.NewScanner(in)}
+	p := &plain{in: bufio.NewScanner(&decoder{raw: bufio.NewReader(in)})}
 	p.in.Buffer(nil, longestLine)
 	return p
 }

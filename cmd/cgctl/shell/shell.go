@@ -93,11 +93,7 @@ func (s *shell) interactive(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		whole, rest := split(text)
-		if rest != "" {
-			whole = append(whole, rest)
-		}
-		for _, statement := range whole {
+		for _, statement := range Statements(text) {
 			began, read := time.Now(), s.Pages.Read()
 			err := s.one(ctx, statement)
 			s.Pages.Flush()

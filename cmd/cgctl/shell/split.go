@@ -2,6 +2,15 @@ package shell
 
 import "strings"
 
+// Statements splits a script at semicolons outside strings, quoted names and comments.
+func Statements(script string) []string {
+	whole, rest := split(script)
+	if rest != "" {
+		whole = append(whole, rest)
+	}
+	return whole
+}
+
 // split cuts text into whole statements, without their semicolons, and what is not finished (SH1).
 func split(text string) (whole []string, rest string) {
 	begin, said := 0, false // where the statement begins, whether it says anything yet
