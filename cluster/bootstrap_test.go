@@ -155,7 +155,7 @@ func TestDecide(t *testing.T) {
 		{"joiner joins", BootstrapView{Self: joiner, Peers: []Peer{member}}, ActionJoin, ""},
 		{"pledged", BootstrapView{Self: pledged}, ActionSendPledge, "pledges of b"},
 		{"all answered", BootstrapView{Self: pledged, Pledged: []string{"b"}}, ActionFound, ""},
-		{"pledged, not the founder", BootstrapView{Self: other}, ActionWait, "founder a"},
+		{"pledged, not the founder", BootstrapView{Self: other}, ActionWait, "bootstrap node a"},
 		{"pledged, seen founded", BootstrapView{Self: other, Peers: []Peer{member}}, ActionFound, ""},
 		{"pledged, other cluster", BootstrapView{Self: pledged, Peers: []Peer{second},
 			Pledged: []string{"b"}}, ActionRefuse, "there is a cluster Y"},
