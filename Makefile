@@ -67,6 +67,10 @@ lint: tools ## gofmt, go vet, the house rules, buf lint
 	go test ./internal/lint
 	$(BUF) lint
 
+.PHONY: lint-new
+lint-new: ## golangci-lint and mypy --strict on files added since the first release: ONLY=dir
+	@scripts/lint-new.sh $(ONLY)
+
 .PHONY: generate
 generate: tools ## write all generated files: protos, docs/SCHEMA.md, THIRD_PARTY_NOTICES
 	$(BUF) generate
