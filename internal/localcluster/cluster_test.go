@@ -229,7 +229,7 @@ func TestPortTaken(t *testing.T) {
 	}
 	defer l.Close()
 	err = c.Start()
-	want := fmt.Sprintf("taken by process %d (", os.Getpid())
+	want := fmt.Sprintf("in use by process %d (", os.Getpid())
 	if !graph.IsKind(err, graph.KindConflict) || !strings.Contains(err.Error(), want) {
 		t.Errorf("start: %v, want %s", err, want)
 	}
