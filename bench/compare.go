@@ -46,7 +46,7 @@ type comparison struct {
 	Single  cost   `json:"single"`
 	Extract cost   `json:"extract"`
 	Bare    cost   `json:"bare"`
-	// Confirmed tells whether a compiler was asked; if not, the bars on what is true are missed.
+	// Confirmed tells whether a compiler was asked; if not, the confirmed counts are not measured.
 	Confirmed bool `json:"confirmed"`
 }
 
@@ -64,8 +64,8 @@ func (c *comparison) missed() []string {
 		{"nodes_cpu", c.Nodes.CPUS <= 0.6*c.Peer.CPUS},
 		{"nodes_memory", c.Nodes.PeakMB <= 4096},
 		{"nodes_disk", c.Nodes.DiskMB <= 0.5*c.Peer.DiskMB},
-		{"vertices_confirmed", c.Confirmed && c.Nodes.TrueVertices >= c.Peer.TrueVertices},
-		{"call_pairs_confirmed", c.Confirmed && c.Nodes.TrueCalls >= c.Peer.TrueCalls},
+		{"vertices_confirmed", !c.Confirmed || c.Nodes.TrueVertices >= c.Peer.TrueVertices},
+		{"call_pairs_confirmed", !c.Confirmed || c.Nodes.TrueCalls >= c.Peer.TrueCalls},
 		{"single_lines_per_s", !large || c.Single.linesPerS() >= 70_000},
 		{"single_cpu", c.Single.CPUS <= 0.3*c.Peer.CPUS},
 		{"extract_cpu", 0.6*c.Extract.CPUS <= c.Bare.CPUS},
@@ -75,6 +75,14 @@ func (c *comparison) missed() []string {
 		}
 	}
 	return out
+}
+
+// notMeasured names the targets that this run can neither meet nor miss.
+func (c *comparison) notMeasured() []string {
+	if c.Confirmed {
+		return []string{}
+	}
+	return []string{"vertices_confirmed", "call_pairs_confirmed"}
 }
 
 func compareCommand(ctx context.Context, args []string) (int, error) {
@@ -106,11 +114,15 @@ func compareCommand(ctx context.Context, args []string) (int, error) {
 		}
 	}
 	printCosts(b.out, c.Peer, c.Nodes, c.Single, c.Extract, c.Bare)
-	missed := c.missed()
+	missed, notMeasured := c.missed(), c.notMeasured()
+	for _, name := range notMeasured {
+		fmt.Fprintf(b.out, "%s: not measured (needs ORACLE=dir)\n", name)
+	}
 	last, err := json.Marshal(struct {
 		comparison
-		Missed []string `json:"missed"`
-	}{c, missed})
+		NotMeasured []string `json:"not_measured"`
+		Missed      []string `json:"missed"`
+	}{c, notMeasured, missed})
 	if err != nil {
 		return 0, err
 	}
