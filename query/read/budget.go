@@ -107,7 +107,7 @@ func contextError(ctx context.Context) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return (&graph.Error{Op: opRun, Kind: graph.KindDeadline, Reason: graph.ReasonTimeout,
 			Msg: "the query exceeded its deadline"}).
-			WithRemedy("narrow the query, raise --timeout (API: the deadline), or use --allow-partial")
+			WithRemedy("narrow the query, raise --timeout (at most 30s), or use --allow-partial")
 	default:
 		return &graph.Error{Op: opRun, Kind: graph.KindCanceled, Msg: "the query was canceled"}
 	}
