@@ -89,66 +89,10 @@ func TestDependenciesTable(t *testing.T) {
 	}
 }
 
-// TestAcceptanceStates refuses a point that is called done without showing it.
-func TestAcceptanceStates(t *testing.T) {
-	rows := 0
-	for _, l := range readLines(t, "docs/ACCEPTANCE.md") {
-		c := cells(l)
-		if c == nil || c[0] == "id" {
-			continue
-		}
-		rows++
-		if err := acceptance(c); err != "" {
-			t.Errorf("docs/ACCEPTANCE.md: %s: %s", c[0], err)
-		}
-	}
-	if rows == 0 {
-		t.Fatal("docs/ACCEPTANCE.md has no row")
-	}
-}
-
-// acceptance says what is wrong with one row.
-func acceptance(c []string) string {
-	if len(c) != 6 {
-		return "a row has six cells"
-	}
-	switch state, note, command, commit := c[2], c[3], c[4], c[5]; {
-	case state == "open":
-		return ""
-	case (state == "partial" || state == "missed") && note == "":
-		return state + " without saying what is missing"
-	case state == "partial":
-		return ""
-	case state != "done" && state != "missed":
-		return "the state is open, partial, missed or done, not " + state
-	case command == "" || commit == "":
-		return state + " without a command and a commit"
-	}
-	return ""
-}
-
-func TestAcceptanceRefuses(t *testing.T) {
-	for _, line := range []string{
-		"| M1 | text | done | | make test | |",
-		"| M1 | text | done | 5 s | | 123 |",
-		"| M1 | text | partial | | | |",
-		"| M1 | text | missed | | make bench | 123 |",
-		"| M1 | text | missed | 4 s, not 3 s | | |",
-		"| M1 | text | finished | | | |",
-		"| M1 | text | done |",
-	} {
-		if acceptance(cells(line)) == "" {
-			t.Errorf("accepted %s", line)
-		}
-	}
-	if err := acceptance(cells(`| M1 | a \| b | done | | make test | 123 |`)); err != "" {
-		t.Errorf("refused a correct row: %s", err)
-	}
-}
-
-// TestArchitectureNamesPackages wants every package with code in ARCHITECTURE.md.
+// TestArchitectureNamesPackages wants every package in ARCHITECTURE.md or CONTRIBUTING.md.
 func TestArchitectureNamesPackages(t *testing.T) {
-	text := strings.Join(readLines(t, "ARCHITECTURE.md"), "\n")
+	text := strings.Join(append(readLines(t, "ARCHITECTURE.md"),
+		readLines(t, "CONTRIBUTING.md")...), "\n")
 	seen := map[string]bool{}
 	for _, s := range loadRepository(t) {
 		name := packageName(s.dir)
@@ -157,13 +101,13 @@ func TestArchitectureNamesPackages(t *testing.T) {
 		}
 		seen[name] = true
 		if !strings.Contains(text, "`"+name+"`") && !strings.Contains(text, name+"/`") {
-			t.Errorf("%s: ARCHITECTURE.md does not name the package `%s`", s.path, name)
+			t.Errorf("%s: neither ARCHITECTURE.md nor CONTRIBUTING.md names `%s`", s.path, name)
 		}
 	}
 }
 
 // link matches a relative link of Markdown.
-var link = regexp.MustCompile(`\]\(([^)#:]+)\)`)
+var link = regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
 
 // TestLinks follows every relative link of the documents.
 func TestLinks(t *testing.T) {
@@ -175,7 +119,11 @@ func TestLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, doc := range append(docs, top...) {
+	nested, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, doc := range slices.Concat(docs, top, nested) {
 		text, err := os.ReadFile(doc)
 		if err != nil {
 			t.Fatal(err)

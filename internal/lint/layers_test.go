@@ -160,6 +160,8 @@ const layers = `
 5 |                                       < internal/notices
 5 | embed/static fulltext/token bench/searcheval/corpus < embed/train
 5 | graph                                 < internal/schemadoc
+5 | node/settings                         < internal/refdoc
+5 |                                       < internal/manual
 5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
     codegraph node/wire internal/localcluster < internal/tck
 5 |                                       < internal/stdapi

@@ -39,6 +39,19 @@ func TestProtocolTests(t *testing.T) {
 	}
 }
 
+// TestCitedRulesAreDefined wants every rule that the code cites in docs/design/protocol.md.
+func TestCitedRulesAreDefined(t *testing.T) {
+	page := strings.Join(readLines(t, "docs/design/protocol.md"), "\n")
+	citation := regexp.MustCompile(`ules? ?(\d)[._](\d+)`)
+	for _, s := range loadRepository(t) {
+		for _, m := range citation.FindAllStringSubmatch(strings.Join(s.lines, "\n"), -1) {
+			if rule := m[1] + "." + m[2]; !strings.Contains(page, "\n| "+rule+" |") {
+				t.Errorf("%s cites rule %s, which docs/design/protocol.md does not define", s.path, rule)
+			}
+		}
+	}
+}
+
 // judgeRow says what is wrong with a row.
 func judgeRow(rule, tests string, exists func(pkg, test, part string) bool) (out []string) {
 	named := namedTest.FindAllStringSubmatch(tests, -1)
