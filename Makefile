@@ -9,7 +9,6 @@ SHELL := bash
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X main.version=$(VERSION)
 BUF     := bin/tools/node_modules/.bin/buf
-TEST    ?= ./...
 TEST_TIMEOUT ?= 20m
 NODES   ?= 3
 REPO    ?= .
@@ -20,24 +19,35 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
-build: ## build bin/codegraphd and bin/cgctl; TAGS=full takes all languages
+build: ## build bin/codegraphd and bin/cgctl; TAGS=full includes all languages
 	@mkdir -p bin
 	go build -tags 'grpcnotrace $(TAGS)' -ldflags '$(LDFLAGS)' -o bin/ ./cmd/codegraphd ./cmd/cgctl
 
+.PHONY: dist
+dist: ## build static Linux archives and checksums into dist/: ARCHS='amd64 arm64'
+	@TAGS='$(TAGS)' scripts/dist.sh '$(VERSION)' $(ARCHS)
+
 .PHONY: quickstart
-quickstart: ## three nodes, this repository (or REPO=path), five questions; leaves the cluster running
+quickstart: ## start three nodes, ingest this repository (or REPO=path) and run five queries
 	@NODES='$(NODES)' scripts/quickstart.sh '$(REPO)'
 
 .PHONY: quickstart-down
-quickstart-down: ## end the cluster of quickstart
+quickstart-down: ## stop the quickstart cluster
 	bin/cgctl dev down
 
-# -count=1: the tests that start real nodes do not import them, so Go would take an old result for
-# one of the code as it is now.
+RUN_TESTS = CODEGRAPH_BIN='$(CURDIR)/bin' TEST_TIMEOUT='$(TEST_TIMEOUT)' scripts/test.sh
+
 .PHONY: test
-test: build ## run every test (TEST=./graph for one package)
-	@start=$$SECONDS; go test -count=1 -timeout $(TEST_TIMEOUT) $(TEST); \
-	echo "tests passed in $$((SECONDS - start)) s"
+test: build ## run all but the long cluster tests (TEST=./graph for one package)
+	@$(RUN_TESTS) quick $(TEST)
+
+.PHONY: test-integration
+test-integration: build ## run the long cluster tests and the manual's examples
+	@$(RUN_TESTS) integration $(TEST)
+
+.PHONY: test-install
+test-install: ## go install HEAD from a local git URL and run the manual's examples with it
+	@scripts/test-install.sh
 
 .PHONY: test-full
 test-full: ## test the languages that only the tag full has (compiles four more grammars)
@@ -54,10 +64,10 @@ test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes m
 
 .PHONY: race
 race: ## race detector over the packages without cgo
-	scripts/race.sh
+	@scripts/test.sh race $(TEST)
 
 .PHONY: fuzz
-fuzz: ## give each fuzz target new inputs for a while: FUZZTIME=30s ONLY=ingest (their seeds run in make test)
+fuzz: ## run each fuzz target: FUZZTIME=30s ONLY=ingest (their seeds run in make test)
 	@scripts/fuzz.sh '$(or $(FUZZTIME),30s)' '$(ONLY)'
 
 .PHONY: lint
@@ -72,18 +82,22 @@ lint-new: ## golangci-lint and mypy --strict on files added since the first rele
 	@scripts/lint-new.sh $(ONLY)
 
 .PHONY: generate
-generate: tools ## write all generated files: protos, docs/SCHEMA.md, THIRD_PARTY_NOTICES
+generate: tools ## regenerate protobuf code, the schema and reference pages, THIRD_PARTY_NOTICES
 	$(BUF) generate
 	$(BUF) generate --template buf.gen.vt.yaml --path api/codegraph/write --path api/codegraph/query \
 		--path api/codegraph/peer/v1/raft.proto
 	go generate ./...
 	go run ./internal/schemadoc -out docs/SCHEMA.md
 	go run ./internal/stdapi -out ingest/golang/std.gz
-	@$(MAKE) --no-print-directory notices
+	@$(MAKE) --no-print-directory notices reference
+
+.PHONY: reference
+reference: build ## regenerate the command, settings and metrics pages in docs/reference
+	go run ./internal/refdoc
 
 # Not part of generate, because what it writes differs between releases of the JDK.
 .PHONY: jdk-api
-jdk-api: ## write what Java's class library has, from the JDK on the path (needs 25 or later)
+jdk-api: ## regenerate the index of Java's class library (needs JDK 25 or later)
 	java internal/jdkapi/JdkApi.java ingest/java/jdk.gz
 
 .PHONY: notices
@@ -91,11 +105,11 @@ notices: ## write THIRD_PARTY_NOTICES from what is linked
 	go run ./internal/notices -out THIRD_PARTY_NOTICES ./cmd/codegraphd ./cmd/cgctl
 
 .PHONY: bench
-bench: build ## figures of an ingest of REPO into NODES nodes, in clear text and with TLS
+bench: build ## measure an ingest of REPO into NODES nodes, with and without TLS
 	@go run ./bench ingest -nodes '$(NODES)' '$(REPO)'
 
 .PHONY: bench-ingest
-bench-ingest: build ## kubernetes, or REPO=dir, into three nodes and into one, beside another code graph
+bench-ingest: build ## compare ingest of kubernetes, or REPO=dir, with another code graph: ORACLE=dir
 	@INPUTS='$(INPUTS)' scripts/peers.sh >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench compare -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(ORACLE),-oracle '$(ORACLE)', \
@@ -107,12 +121,12 @@ bench-kernel: build ## Debian's Linux kernel into one node, within 6 GiB for bot
 	@go run ./bench ingest -nodes 1 -mode insecure -bar-lines 0 -bar-memory-mb 6144 '$(INPUTS)/linux'
 
 .PHONY: bench-inputs
-bench-inputs: build ## figures of ingests of all real sources, in clear text and with TLS
+bench-inputs: build ## measure ingests of all sample sources, with and without TLS
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh >&2; fi
 	@go run ./bench ingest -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-idle
-bench-idle: build ## what three nodes cost that nobody asks anything, with 16 and with 64 shards
+bench-idle: build ## measure the CPU use of three idle nodes, with 16 and 64 shards
 	@go run ./bench idle -nodes '$(NODES)'
 
 .PHONY: bench-raftlog
@@ -121,35 +135,40 @@ bench-raftlog: ## stores of Raft logs side by side (GROUPS=1,16,64 WRITERS=128 S
 		$(if $(SIZE),-size '$(SIZE)') $(if $(DURATION),-duration '$(DURATION)')
 
 .PHONY: bench-etcd
-bench-etcd: build ## writes and strong reads beside etcd's, in one run (needs the Go module proxy once)
+bench-etcd: build ## compare writes and strong reads with etcd
 	@go run ./bench etcd
 
 .PHONY: bench-query
-bench-query: build ## questions about calls in kubernetes, or in REPO=dir, beside PostgreSQL and Kuzu: NODES=6 SHARDS=9 MEMORY=4GiB
+bench-query: build ## compare call graph queries with PostgreSQL and Kuzu: REPO=dir NODES=6 SHARDS=9 MEMORY=4GiB
 	@INPUTS='$(INPUTS)' scripts/peers.sh kuzu postgres >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(MEMORY),-memory '$(MEMORY)') \
 		$(if $(SHARDS),-shards '$(SHARDS)') $(or $(filter-out .,$(REPO)),'$(INPUTS)/kubernetes')
 
+.PHONY: tck-kit
+tck-kit:
+	@[[ -d '$(or $(TCK),../shared/tck)/features' ]] || { echo "openCypher TCK not found: clone" \
+		"https://github.com/opencypher/openCypher and set TCK to its tck directory" >&2; exit 1; }
+
 .PHONY: tck-check
-tck-check: ## judge the text of every query of openCypher's test kit, without running any: TCK=dir
+tck-check: tck-kit ## parse and check every query of the openCypher TCK without running it: TCK=dir
 	@TCK='$(abspath $(or $(TCK),../shared/tck))' go test -count=1 -run 'TestFeatures$$' -v ./query/check
 
 GRADED = reference,engine,cluster
 
 .PHONY: tck
-tck: build ## grade Cypher by openCypher's test kit, in memory and on nodes: TCK=dir DB=engine SHARDS=8 ONLY=Match3 SHOW=50
+tck: tck-kit build ## run the openCypher TCK in memory and on nodes: TCK=dir DB=engine SHARDS=8 ONLY=Match3 SHOW=50
 	@go run ./internal/tck -dir '$(or $(TCK),../shared/tck)' -db '$(or $(DB),$(GRADED))' \
 		-nodes '$(NODES)' -shards '$(or $(SHARDS),8)' -only '$(ONLY)' -show '$(or $(SHOW),20)'
 
 .PHONY: questions
-questions: build ## take in real sources and ask the questions with known answers (bench/testdata)
+questions: build ## ingest real sources and check queries with known results (bench/testdata)
 	@INPUTS='$(INPUTS)' scripts/inputs.sh >&2
 	INPUTS='$(abspath $(INPUTS))' NODES='$(NODES)' go test -tags inputs -count=1 -timeout 60m \
 		-run 'TestQuestions$(if $(QUESTION),/$(QUESTION))' -v ./bench
 
 .PHONY: eval-resolve
-eval-resolve: ## judge resolved references by the compilers: LANG_=go REPO=dir SHOW=calls (needs registries)
+eval-resolve: ## compare resolved references with compilers: LANG_=go REPO=dir SHOW=calls (needs registries)
 	@REPO='$(REPO)' LANG_='$(LANG_)' SHOW='$(SHOW)' scripts/eval-resolve.sh
 
 .PHONY: bench-watch
@@ -158,12 +177,12 @@ bench-watch: build ## from a save to a strong read that sees it, in Kubernetes o
 	@go run ./bench watch -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-budget
-bench-budget: build ## what eight clients notice of a query that asks for too much memory: REPO=dir
+bench-budget: build ## measure how a query over its memory budget affects other clients: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench budget -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: drift
-drift: ## incremental runs beside clean ones, through commits and versions: MODULES=go:NAME REPO=dir; resumes
+drift: ## compare incremental with clean ingests over a history: MODULES=go:NAME REPO=dir; resumes
 	@go run ./bench drift -repo '$(REPO)' $(MODULES)
 
 .PHONY: chaos-disk

@@ -20,8 +20,8 @@ run() {
 	bin/cgctl "$@"
 }
 failed() {
-	echo "quickstart: stopped at line $1. bin/cgctl dev status says how the nodes are;" \
-		"make quickstart-down ends them." >&2
+	echo "quickstart: stopped at line $1. bin/cgctl dev status shows the nodes;" \
+		"make quickstart-down stops them." >&2
 }
 trap 'failed $LINENO' ERR
 
@@ -31,7 +31,7 @@ make --no-print-directory build
 say "Starting $nodes nodes"
 run dev up --nodes "$nodes"
 
-say "Taking in $repo"
+say "Ingesting $repo"
 run ingest "$repo"
 
 say "1. What is in it?"
@@ -58,12 +58,12 @@ run search parse --limit 8
 
 cat <<EOF
 
-Done in $((SECONDS - began)) s; the $nodes nodes go on running. To go on:
+Done in $((SECONDS - began)) s; the $nodes nodes are still running. Next steps:
 
-  bin/cgctl shell                          ask in Cypher, with history
+  bin/cgctl shell                          interactive Cypher shell
   bin/cgctl callees $top
   bin/cgctl query 'MATCH (a:Function)-[:CALLS*1..3]->(b) RETURN b.qualified_name LIMIT 10'
   bin/cgctl ingest path/to/another/repository
   bin/cgctl status                         nodes, shards, leaders
-  make quickstart-down                     end the cluster
+  make quickstart-down                     stop the cluster
 EOF

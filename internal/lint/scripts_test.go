@@ -54,7 +54,7 @@ func TestContinuousIntegration(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"tools", "gofmt", "vet", "buf-lint", "generate", "build", "size",
-		"test", "race", "quickstart"} {
+		"lint-new", "test", "integration", "race", "quickstart"} {
 		if !slices.Contains(steps, want) {
 			t.Errorf(".ci/run has no step %s", want)
 		}
