@@ -18,8 +18,9 @@ cp unpacked/boot/vmlinuz-* iso/linux
 find unpacked -path '*/bin/busybox' -exec cp {} root/ \;
 cat >root/init <<'INIT'
 #!/busybox sh
-export CODEGRAPH_SIMD=avx512
-/kernel.test -test.v && /vector.test -test.v -test.run 'Tier|Quantize|Score/avx512' &&
+# The AVX-512 path of the Go garbage collector fails under Bochs 2.7. It needs VL; the kernels do not.
+export CODEGRAPH_SIMD=avx512 GODEBUG=cpu.avx512vl=off
+/kernel.test -test.v && /vector.test -test.v -test.run '(Tier|Quantize|Score)/avx512' &&
 	echo "avx512 passed"
 /busybox sleep 1
 /busybox poweroff -f

@@ -1,5 +1,11 @@
 package vector
 
+import (
+	"unsafe"
+
+	"github.com/codegraphdb/codegraph/vector/kernel"
+)
+
 const (
 	// GraphMinRows is the segment size from which a graph can be faster than the scan.
 	GraphMinRows = 200_000
@@ -32,6 +38,10 @@ func (g *Graph) entryStride() int { return max(16, len(g.linked)/entryBlocks) }
 type node [nodeWords]uint32
 
 func (g *Graph) node(row uint32) *node { return (*node)(g.nodes[int(row)*nodeWords:]) }
+
+func (g *Graph) prefetch(row uint32) {
+	kernel.Prefetch(unsafe.Pointer(g.node(row)), cacheLine, []uint32{0, 1})
+}
 
 func (n *node) neighbors() []uint32 { return n[2 : 2+n[0]] }
 

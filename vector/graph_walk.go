@@ -9,6 +9,8 @@ import (
 const (
 	// entryPoints is the number of rows that a walk starts from.
 	entryPoints = 8
+	// stepRows is the number of rows gathered before scoring, so that their cache misses overlap.
+	stepRows = 24
 	// walkWidth is the least number of best rows that a search keeps, at DefaultEffort.
 	walkWidth = 32
 	// walkSlack is how much farther than the worst kept row, in thousandths of its cosine
@@ -88,6 +90,7 @@ func (w *walker) walk(q *Query, p *Part, limits walkLimits) bool {
 			if score < threshold {
 				continue
 			}
+			g.prefetch(rows[i])
 			w.frontier.push(newCandidate(score, rows[i]))
 			if score > w.top.floor && p.allows(rows[i]) {
 				w.top.offer(ranked{score: score})
@@ -95,14 +98,20 @@ func (w *walker) walk(q *Query, p *Part, limits walkLimits) bool {
 				threshold = int32(floor - (ScoreOne-floor)*int64(limits.slack)/1000)
 			}
 		}
-		if len(w.frontier) == 0 || w.frontier[0].score() < threshold {
+		if !w.canExpand(threshold) {
 			return true
 		}
-		next := w.frontier.pop()
-		w.expanded = append(w.expanded, next)
-		w.visit(g.node(next.row()).neighbors()...)
+		for len(w.visited) < scored+stepRows && w.canExpand(threshold) {
+			next := w.frontier.pop()
+			w.expanded = append(w.expanded, next)
+			w.visit(g.node(next.row()).neighbors()...)
+		}
 	}
 	return false
+}
+
+func (w *walker) canExpand(threshold int32) bool {
+	return len(w.frontier) > 0 && w.frontier[0].score() >= threshold
 }
 
 // enter visits the most promising rows of a sample. It replaces the upper layers of HNSW.

@@ -5,6 +5,7 @@ import (
 	"math"
 	"runtime"
 	"slices"
+	"unsafe"
 
 	"github.com/codegraphdb/codegraph/vector/kernel"
 )
@@ -114,6 +115,7 @@ func (s *Segment) point(row uint32) point { return point{s.padded(int(row)), s.i
 // scoreRows returns the scores of rows against p, stored in buffer.
 func (s *Segment) scoreRows(buffer []int32, p point, rows []uint32) []int32 {
 	scores := buffer[:len(rows)]
+	kernel.Prefetch(unsafe.Pointer(unsafe.SliceData(s.inverses)), 8, rows)
 	kernels.Dots(scores, p.codes, s.codes, rows)
 	for i, row := range rows {
 		scores[i] = cosine(scores[i], s.inverses[row], p.inverse)

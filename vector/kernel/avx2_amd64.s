@@ -14,44 +14,58 @@
 	VPMADDWD   Y7, Y6, Y6; \
 	VPADDD     Y6, sum, sum
 
+#define QUERY(offset) VMOVDQU offset(SI)(AX*1), Y4; VPABSB Y4, Y5
+
 #define DOT_ROWS(offset) \
-	VMOVDQU offset(SI)(AX*1), Y4; \
-	VPABSB  Y4, Y5; \
+	QUERY(offset); \
 	DOT(offset(R9)(AX*1), Y0); \
 	DOT(offset(R10)(AX*1), Y1); \
 	DOT(offset(R11)(AX*1), Y2); \
 	DOT(offset(R12)(AX*1), Y3)
 
 // func dotsAVX2(out []int32, query, codes []int8, rows []uint32)
-TEXT ·dotsAVX2(SB), NOSPLIT, $0-96
+TEXT ·dotsAVX2(SB), NOSPLIT, $8-96 // with a frame, the assembler saves BP
 	MOVQ  out_base+0(FP), DI
 	MOVQ  query_base+24(FP), SI
 	MOVQ  query_len+32(FP), DX
 	MOVQ  codes_base+48(FP), BX
 	MOVQ  rows_base+72(FP), R8
 	MOVQ  rows_len+80(FP), CX
-	TESTQ CX, CX
-	JZ    done
-	PREFETCH_ROWS(0, first)
+	PREFETCH_FIRST
 	BROADCAST(0x00010001, X7, Y7)
 
 group:
-	PREFETCH_ROWS(4, ahead)
-	FOUR_ROWS(0)
+	CMPQ CX, $4
+	JB   single
+	START_GROUP
 	VPXOR X0, X0, X0
 	VPXOR X1, X1, X1
 	VPXOR X2, X2, X2
 	VPXOR X3, X3, X3
-	XORL  AX, AX
 
 line:
+	PREFETCH_LINE
 	DOT_ROWS(0)
 	DOT_ROWS(32)
-	ADDQ $64, AX
-	CMPQ AX, DX
-	JB   line
-	SUM_LANES
-	STORE_SUMS(group, done)
+	NEXT_LINE(line)
+	STORE_GROUP
+	JMP group
+
+single:
+	TESTQ CX, CX
+	JZ    done
+	ROW((R8), R9)
+	XORL  AX, AX
+	VPXOR X0, X0, X0
+
+singleLine:
+	QUERY(0)
+	DOT(0(R9)(AX*1), Y0)
+	QUERY(32)
+	DOT(32(R9)(AX*1), Y0)
+	NEXT_LINE(singleLine)
+	STORE_SINGLE
+	JMP single
 
 done:
 	VZEROUPPER

@@ -11,16 +11,14 @@
 // -128 times the query (Z8) to make up for it.
 //
 // func dotsAVX512(out []int32, query, codes []int8, rows []uint32)
-TEXT ·dotsAVX512(SB), NOSPLIT, $0-96
+TEXT ·dotsAVX512(SB), NOSPLIT, $8-96 // with a frame, the assembler saves BP
 	MOVQ  out_base+0(FP), DI
 	MOVQ  query_base+24(FP), SI
 	MOVQ  query_len+32(FP), DX
 	MOVQ  codes_base+48(FP), BX
 	MOVQ  rows_base+72(FP), R8
 	MOVQ  rows_len+80(FP), CX
-	TESTQ CX, CX
-	JZ    done
-	PREFETCH_ROWS(0, first)
+	PREFETCH_FIRST
 	BROADCAST(0x80808080, Z7)
 	VPXOR X0, X0, X0
 	VPXOR X8, X8, X8
@@ -28,35 +26,47 @@ TEXT ·dotsAVX512(SB), NOSPLIT, $0-96
 
 bias:
 	VPDPBUSD (SI)(AX*1), Z7, Z0
-	ADDQ     $64, AX
-	CMPQ     AX, DX
-	JB       bias
+	NEXT_LINE(bias)
 	VPSUBD   Z0, Z8, Z8
 
 group:
-	PREFETCH_ROWS(4, ahead)
-	FOUR_ROWS(0)
+	CMPQ CX, $4
+	JB   single
+	START_GROUP
 	VMOVDQA32 Z8, Z0
 	VMOVDQA32 Z8, Z1
 	VMOVDQA32 Z8, Z2
 	VMOVDQA32 Z8, Z3
-	XORL      AX, AX
 
 line:
+	PREFETCH_LINE
 	VMOVDQU32 (SI)(AX*1), Z4
 	DOT(R9, Z0)
 	DOT(R10, Z1)
 	DOT(R11, Z2)
 	DOT(R12, Z3)
-	ADDQ      $64, AX
-	CMPQ      AX, DX
-	JB        line
+	NEXT_LINE(line)
 	FOLD(Z0, Y0)
 	FOLD(Z1, Y1)
 	FOLD(Z2, Y2)
 	FOLD(Z3, Y3)
-	SUM_LANES
-	STORE_SUMS(group, done)
+	STORE_GROUP
+	JMP group
+
+single:
+	TESTQ CX, CX
+	JZ    done
+	ROW((R8), R9)
+	XORL  AX, AX
+	VMOVDQA32 Z8, Z0
+
+singleLine:
+	VMOVDQU32 (SI)(AX*1), Z4
+	DOT(R9, Z0)
+	NEXT_LINE(singleLine)
+	FOLD(Z0, Y0)
+	STORE_SINGLE
+	JMP single
 
 done:
 	VZEROUPPER

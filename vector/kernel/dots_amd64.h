@@ -1,34 +1,53 @@
 // The row addressing shared by both amd64 versions of Dots. They score four rows per step while
-// prefetching the next four. Indexes past the end repeat the last row.
+// prefetching eight rows ahead, then the remaining rows one by one.
 //
 //   DI out, SI query, DX its length, BX codes, R8 next index, CX rows left, AX offset in the row,
-//   R9-R12 the four rows
+//   R9-R12 the rows being scored, R13-R15 and BP the rows being prefetched
 
-// ROW sets dst to the address of rows[min(i, CX-1)].
-#define ROW(i, dst) \
-	MOVL    $(i+1), dst; \
-	CMPQ    CX, dst; \
-	CMOVQLT CX, dst; \
-	MOVL    -4(R8)(dst*4), dst; \
-	IMULQ   DX, dst; \
-	ADDQ    BX, dst
+#define ROW(index, dst) MOVL index, dst; IMULQ DX, dst; ADDQ BX, dst
 
-#define FOUR_ROWS(i) ROW(i, R9); ROW(i+1, R10); ROW(i+2, R11); ROW(i+3, R12)
+// ROW_AHEAD sets dst to the address of row min(i, CX-1).
+#define ROW_AHEAD(i, dst) MOVL $(i+1), dst; CMPQ CX, dst; CMOVQLT CX, dst; ROW(-4(R8)(dst*4), dst)
 
-#define PREFETCH_ROWS(i, loop) \
-	FOUR_ROWS(i); \
+#define NEXT_LINE(loop) ADDQ $64, AX; CMPQ AX, DX; JB loop
+
+// PREFETCH_FIRST prefetches the rows between the first and the ninth.
+#define PREFETCH_FIRST \
+	MOVL $1, R10; \
+firstRow: \
+	CMPQ R10, CX; \
+	JAE  prefetched; \
+	ROW((R8)(R10*4), R9); \
 	XORL AX, AX; \
-loop: \
+firstLine: \
 	PREFETCHT0 (R9)(AX*1); \
-	PREFETCHT0 (R10)(AX*1); \
-	PREFETCHT0 (R11)(AX*1); \
-	PREFETCHT0 (R12)(AX*1); \
-	ADDQ       $64, AX; \
-	CMPQ       AX, DX; \
-	JB         loop
+	NEXT_LINE(firstLine); \
+	INCL R10; \
+	CMPL R10, $8; \
+	JB   firstRow; \
+prefetched:
 
-// SUM_LANES sets lane i of X0 to the sum of the lanes of Yi, for i from 0 to 3.
-#define SUM_LANES \
+#define START_GROUP \
+	ROW(0(R8), R9); \
+	ROW(4(R8), R10); \
+	ROW(8(R8), R11); \
+	ROW(12(R8), R12); \
+	ROW_AHEAD(8, R13); \
+	ROW_AHEAD(9, R14); \
+	ROW_AHEAD(10, R15); \
+	ROW_AHEAD(11, BP); \
+	XORL AX, AX
+
+#define PREFETCH_LINE \
+	PREFETCHT0 (R13)(AX*1); \
+	PREFETCHT0 (R14)(AX*1); \
+	PREFETCHT0 (R15)(AX*1); \
+	PREFETCHT0 (BP)(AX*1)
+
+#define ADVANCE(n) ADDQ $(4*n), DI; ADDQ $(4*n), R8; SUBQ $n, CX
+
+// STORE_GROUP stores the sum of the lanes of each of Y0 to Y3.
+#define STORE_GROUP \
 	VPUNPCKHDQ   Y1, Y0, Y4; \
 	VPUNPCKLDQ   Y1, Y0, Y0; \
 	VPUNPCKHDQ   Y3, Y2, Y5; \
@@ -39,21 +58,17 @@ loop: \
 	VPUNPCKLQDQ  Y2, Y0, Y0; \
 	VPADDD       Y4, Y0, Y0; \
 	VEXTRACTI128 $1, Y0, X4; \
-	VPADDD       X4, X0, X0
+	VPADDD       X4, X0, X0; \
+	VMOVDQU      X0, (DI); \
+	ADVANCE(4)
 
-// STORE_SUMS stores up to four lanes of X0 and continues at next or done.
-#define STORE_SUMS(next, done) \
-	CMPQ    CX, $4; \
-	JB      partial; \
-	VMOVDQU X0, (DI); \
-	ADDQ    $16, DI; \
-	ADDQ    $16, R8; \
-	SUBQ    $4, CX; \
-	JNZ     next; \
-	JMP     done; \
-partial: \
-	VMOVD   X0, (DI); \
-	VPSRLDQ $4, X0, X0; \
-	ADDQ    $4, DI; \
-	DECQ    CX; \
-	JNZ     partial
+// STORE_SINGLE stores the sum of the lanes of Y0.
+#define STORE_SINGLE \
+	VEXTRACTI128 $1, Y0, X4; \
+	VPADDD       X4, X0, X0; \
+	VPSHUFD      $0x4e, X0, X4; \
+	VPADDD       X4, X0, X0; \
+	VPSHUFD      $0xb1, X0, X4; \
+	VPADDD       X4, X0, X0; \
+	VMOVD        X0, (DI); \
+	ADVANCE(1)
