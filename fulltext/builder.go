@@ -27,7 +27,7 @@ type Params struct {
 
 // DefaultParams returns the parameters found by make eval-search TUNE=1.
 func DefaultParams() Params {
-	return Params{Name: 8, Container: 2, Path: 1, Signature: 1, Doc: 3, Body: 1, K1: 3, B: 90}
+	return Params{Name: 8, Container: 2, Path: 1, Signature: 2, Doc: 2, Body: 1, K1: 3, B: 90}
 }
 
 // Builder collects documents for a Segment. The zero value is ready to use. It retains none of the

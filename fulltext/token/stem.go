@@ -1,6 +1,9 @@
 package token
 
-import "bytes"
+import (
+	"bytes"
+	"strings"
+)
 
 // Stem strips English suffixes from a lower-case word in place, so that "retries", "retried" and
 // "retrying" agree. It keeps -er and -or: in code, a reader is not a read.
@@ -56,7 +59,7 @@ func trimVerb(w []byte, n int) []byte {
 	switch last := w[n-1]; {
 	case !bytes.ContainsAny(w[:n], "aeiouy"): // string
 		return w
-	case n > 3 && last == w[n-2] && !isVowel(last) && last != 'l' && last != 's' && last != 'f':
+	case n > 3 && last == w[n-2] && strings.IndexByte("bdgmnprt", last) >= 0:
 		return w[:n-1]
 	case isShort(w[:n]) || n == 2 && !isVowel(last):
 		return append(w[:n], 'e')
