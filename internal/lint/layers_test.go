@@ -174,7 +174,6 @@ const testLayers = `
 2 | ingest/golang                         < ingest/scip
 2 | query/querytest/random                < query/querytest/reference
 2 | query/querytest/random                < query/querytest/graded
-2 | graph embed fulltext fulltext/token   < query/search
 2 | query/querytest/memory query/querytest/reference query/value < query/draft
 3 | internal/localcluster internal/testcluster ingest < codegraph
 3 | codegraph                             < node
