@@ -171,6 +171,19 @@ questions: build ## ingest real sources and check queries with known results (be
 eval-resolve: ## compare resolved references with compilers: LANG_=go REPO=dir SHOW=calls (needs registries)
 	@REPO='$(REPO)' LANG_='$(LANG_)' SHOW='$(SHOW)' scripts/eval-resolve.sh
 
+.PHONY: eval-search
+eval-search: ## MRR@10 of text, vector and hybrid search: REPO=dir MODEL=spec TUNE=1 SEARCH_EVAL=dir
+	@REPO='$(filter-out .,$(REPO))' MODEL='$(MODEL)' TUNE='$(TUNE)' \
+		scripts/eval-search.sh '$(or $(SEARCH_EVAL),../shared/search-eval)'
+
+.PHONY: train-embed
+train-embed: ## retrain the built-in embedding model (needs python3, npm, mvn, cargo and huggingface.co)
+	@scripts/train-embed.sh '$(or $(SEARCH_EVAL),../shared/search-eval)'
+
+.PHONY: test-embed-server
+test-embed-server: ## test package embed against a real llama-server and the Model2Vec library
+	scripts/with-embed-server.sh go test -tags embedserver -count=1 -run TestReal -v ./embed
+
 .PHONY: bench-watch
 bench-watch: build ## from a save to a strong read that sees it, in Kubernetes or in REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
