@@ -41,6 +41,8 @@ type Builder struct {
 	touched []uint32 // lists of the current document
 	lengths []uint32
 	scanner token.Scanner
+	cache   *token.Cache
+	terms   []uint32 // of the current field
 }
 
 type postingList struct {
@@ -52,7 +54,7 @@ type postingList struct {
 // Add appends a document. Rows are numbered from zero in the order of the calls.
 func (b *Builder) Add(d Document) {
 	if b.index == nil {
-		b.index = map[uint64]uint32{}
+		b.index, b.cache = map[uint64]uint32{}, new(token.Cache)
 	}
 	if b.Params == (Params{}) {
 		b.Params = DefaultParams()
@@ -63,9 +65,9 @@ func (b *Builder) Add(d Document) {
 		b.addField(d.Doc, p.Doc) + b.addField(d.Body, p.Body)
 	if _, name := cutLast(d.Name); name != "" {
 		var buf [maxExactBytes]byte
-		b.addTerm(appendExact(buf[:0], "", name), 1)
+		b.count(b.listOf(appendExact(buf[:0], "", name)), 1)
 		if _, container := cutLast(d.Container); container != "" {
-			b.addTerm(appendExact(buf[:0], container, name), 1)
+			b.count(b.listOf(appendExact(buf[:0], container, name)), 1)
 		}
 	}
 	row := uint32(len(b.lengths))
@@ -83,20 +85,30 @@ func (b *Builder) addField(text string, weight uint8) (length uint32) {
 	if weight == 0 {
 		return 0
 	}
-	s := &b.scanner
-	for s.Reset(text[:min(len(text), maxFieldBytes)]); s.Next(); {
-		if s.Words() > 1 {
-			for i := range s.Words() {
-				b.addTerm(s.Stem(i), weight)
-			}
-		}
-		b.addTerm(token.Stem(s.Identifier()), weight)
-		length += uint32(s.Words())
+	b.terms = b.cache.Append(b.terms[:0], text[:min(len(text), maxFieldBytes)], b.appendTerms)
+	for _, term := range b.terms {
+		b.count(term>>1, weight)
+		length += term & 1
 	}
 	return length * uint32(weight)
 }
 
-func (b *Builder) addTerm(term []byte, weight uint8) {
+// appendTerms appends each term's list number, followed by a bit that is set for a word. Compound
+// identifiers do not add to a document's length.
+func (b *Builder) appendTerms(terms []uint32, text string) []uint32 {
+	s := &b.scanner
+	for s.Reset(text); s.Next(); {
+		for i := range s.Words() {
+			terms = append(terms, b.listOf(s.Stem(i))<<1|1)
+		}
+		if s.Words() > 1 {
+			terms = append(terms, b.listOf(token.Stem(s.Identifier()))<<1)
+		}
+	}
+	return terms
+}
+
+func (b *Builder) listOf(term []byte) uint32 {
 	hash := xxhash.Sum64(term)
 	i, ok := b.index[hash]
 	if !ok {
@@ -104,6 +116,10 @@ func (b *Builder) addTerm(term []byte, weight uint8) {
 		b.index[hash] = i
 		b.lists = append(b.lists, postingList{})
 	}
+	return i
+}
+
+func (b *Builder) count(i uint32, weight uint8) {
 	if b.lists[i].count == 0 {
 		b.touched = append(b.touched, i)
 	}

@@ -35,6 +35,7 @@ type Table struct {
 
 // worker is the scratch space of one call of Embed.
 type worker struct {
+	sums sums // first, for alignment
 	*Tokenizer
 	weights [maxFeatures]uint64
 }
@@ -65,26 +66,27 @@ func (t *Table) Embed(text string, out *[Dim]float32) {
 	w := t.workers.Get().(*worker)
 	defer t.workers.Put(w)
 	features := w.Features(text)
-	total := t.weigh(features, w.weights[:len(features)])
-
-	// Each uint64 holds four 16-bit sums: lanes[i][j] has dimensions 16i+j, +4, +8 and +12.
-	const nibbles = 0x000f000f000f000f
-	var lanes [Dim / 16][4]uint64
-	for k, f := range features {
-		weight, values := w.weights[k], (*[Dim / 2]byte)(t.row(f.Row)[2*Fields:])
-		for i := range lanes {
-			x, l := binary.LittleEndian.Uint64(values[8*i:]), &lanes[i]
-			l[0] += x & nibbles * weight
-			l[1] += x >> 4 & nibbles * weight
-			l[2] += x >> 8 & nibbles * weight
-			l[3] += x >> 12 & nibbles * weight
-		}
+	if len(features) == 0 {
+		clear(out[:])
+		return
+	}
+	total := t.weigh(w, features)
+	w.sums = sums{}
+	for i, f := range features {
+		addRow(&w.sums, (*[Dim / 2]byte)(t.row(f.Row)[2*Fields:]), w.weights[i])
 	}
 	var squares int64
-	for d := range uint(Dim) {
-		x := 2*int64(uint16(lanes[d/16][d%4]>>(d&12*4))) - 15*total
-		out[d] = float32(x)
+	center := func(sum uint64) float32 {
+		x := 2*int64(uint16(sum)) - 15*total
 		squares += x * x
+		return float32(x)
+	}
+	for i := range Dim / 16 {
+		o := (*[16]float32)(out[16*i:])
+		for j := range 4 {
+			s := w.sums[j][i]
+			o[j], o[j+4], o[j+8], o[j+12] = center(s), center(s>>16), center(s>>32), center(s>>48)
+		}
 	}
 	scale := float32(1 / math.Sqrt(float64(max(squares, 1))))
 	for d := range out {
@@ -95,25 +97,18 @@ func (t *Table) Embed(text string, out *[Dim]float32) {
 func (t *Table) row(i uint16) *[rowBytes]byte { return (*[rowBytes]byte)(t.rows[int(i)*rowBytes:]) }
 
 // weigh fills in each feature's weight and returns their sum, at most weightBudget.
-func (t *Table) weigh(features []Feature, weights []uint64) (total int64) {
-	var distinct, factors [Fields]uint64
-	for i := range features {
-		for field, n := range &features[i].Counts {
-			distinct[field] += (uint64(n) + maxCount) / (maxCount + 1) // 1 unless n is 0
+func (t *Table) weigh(w *worker, features []Feature) (total int64) {
+	weights, sum := w.weights[:len(features)], uint64(0)
+	clear(weights)
+	for field, members := range &w.members {
+		factor := uint64(t.header.ByDistinct[field][min(len(members), maxDistinct)])
+		for _, i := range members {
+			f := &features[i]
+			weight := uint64(binary.LittleEndian.Uint16(t.row(f.Row)[2*field:])) *
+				uint64(t.header.ByCount[field][f.Counts[field]]) * factor
+			weights[i] += weight
+			sum += weight
 		}
-	}
-	for field, n := range distinct {
-		factors[field] = uint64(t.header.ByDistinct[field][min(n, maxDistinct)])
-	}
-	var sum uint64
-	for i := range features {
-		row, weight := t.row(features[i].Row), uint64(0)
-		for field, n := range &features[i].Counts {
-			weight += uint64(binary.LittleEndian.Uint16(row[2*field:])) *
-				uint64(t.header.ByCount[field][n&maxCount]) * factors[field]
-		}
-		weights[i] = weight
-		sum += weight
 	}
 	unit := sum/(weightBudget-maxFeatures/2) + 1 // leaves room for rounding up
 	for i := range weights {

@@ -44,7 +44,16 @@ func TestPackedSumsEqualPlainSums(t *testing.T) {
 			text += fmt.Sprintf(" %x", random.IntN(1<<12))
 		}
 		features := w.Features(text)
-		table.weigh(features, w.weights[:len(features)])
+		table.weigh(w, features)
+		var fast, portable sums
+		for i, f := range features {
+			row := (*[Dim / 2]byte)(table.row(f.Row)[2*Fields:])
+			addRow(&fast, row, w.weights[i])
+			addRowGo(&portable, row, w.weights[i])
+		}
+		if fast != portable {
+			t.Fatalf("%d words: assembly and Go disagree", n)
+		}
 		var want [Dim]float64
 		squares := 0.0
 		for d := range want {

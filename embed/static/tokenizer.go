@@ -54,11 +54,14 @@ type Feature struct {
 
 // Tokenizer turns texts into features. It is not safe for concurrent use.
 type Tokenizer struct {
-	vocabulary Vocabulary
-	scanner    token.Scanner
-	features   []Feature
-	position   []uint16 // by row: 1 + index in features
-	cache      [cacheSize]wordRows
+	identifiers *token.Cache
+	rows        []uint32         // of one field
+	members     [Fields][]uint16 // the features that occur in each field
+	vocabulary  Vocabulary
+	scanner     token.Scanner
+	features    []Feature
+	position    []uint16 // by row: 1 + index in features
+	cache       [cacheSize]wordRows
 }
 
 // wordRows has a word's own row, or its bucket and the known words it is made of.
@@ -70,23 +73,17 @@ type wordRows struct {
 
 // NewTokenizer returns a tokenizer for v.
 func NewTokenizer(v Vocabulary) *Tokenizer {
-	return &Tokenizer{vocabulary: v, position: make([]uint16, Buckets+len(v))}
+	return &Tokenizer{vocabulary: v, identifiers: new(token.Cache),
+		position: make([]uint16, Buckets+len(v))}
 }
 
 // Features returns the features of text, or none if it has no known word. The next call overwrites
 // the result.
 func (t *Tokenizer) Features(text string) []Feature {
 	t.features = t.features[:0]
-	s := &t.scanner
 	for field, part := range splitFields(text[:min(len(text), maxTextBytes)]) {
-		for s.Reset(part); s.Next(); {
-			for i := range s.Words() {
-				w := t.lookup(s.Word(i))
-				for _, row := range w.rows[:w.n] {
-					t.count(row, field)
-				}
-			}
-		}
+		t.rows = t.identifiers.Append(t.rows[:0], part, t.appendRows)
+		t.count(field)
 	}
 	known := false
 	for _, f := range t.features {
@@ -110,16 +107,38 @@ func splitFields(text string) (fields [Fields]string) {
 	return fields
 }
 
-func (t *Tokenizer) count(row uint16, field int) {
-	if t.position[row] == 0 {
-		if len(t.features) == maxFeatures {
-			return
+// count adds t.rows to the features.
+func (t *Tokenizer) count(field int) {
+	features, members := t.features, t.members[field][:0]
+	for _, row := range t.rows {
+		at := &t.position[row]
+		if *at == 0 {
+			if len(features) == maxFeatures {
+				continue
+			}
+			features = append(features, Feature{Row: uint16(row)})
+			*at = uint16(len(features))
 		}
-		t.features = append(t.features, Feature{Row: row})
-		t.position[row] = uint16(len(t.features))
+		n := &features[*at-1].Counts[field]
+		if *n == 0 {
+			members = append(members, *at-1)
+		}
+		*n = min(*n+1, maxCount)
 	}
-	n := &t.features[t.position[row]-1].Counts[field]
-	*n = min(*n+1, maxCount)
+	t.features, t.members[field] = features, members
+}
+
+func (t *Tokenizer) appendRows(rows []uint32, text string) []uint32 {
+	s := &t.scanner
+	for s.Reset(text); s.Next(); {
+		for i := range s.Words() {
+			w := t.lookup(s.Word(i))
+			for _, row := range w.rows[:w.n] {
+				rows = append(rows, uint32(row))
+			}
+		}
+	}
+	return rows
 }
 
 func (t *Tokenizer) lookup(word []byte) *wordRows {

@@ -2,6 +2,8 @@ package token
 
 import (
 	"bytes"
+	"hash/crc32"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -56,6 +58,27 @@ func TestStem(t *testing.T) {
 		}
 		seen[want] = true
 	}
+}
+
+func FuzzCacheIsTransparent(f *testing.F) {
+	f.Add("aZ b9 aZ a_b_c_d_e_f_g_h x—y _ " + strings.Repeat("long", 40)) // aZ and b9 collide
+	cache := new(Cache)
+	resolve := func(ids []uint32, text string) []uint32 {
+		var s Scanner
+		for s.Reset(text); s.Next(); {
+			for i := range s.Words() {
+				ids = append(ids, crc32.ChecksumIEEE(s.Word(i)))
+			}
+		}
+		return ids
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for range 2 {
+			if got, want := cache.Append(nil, text, resolve), resolve(nil, text); !slices.Equal(got, want) {
+				t.Fatalf("got %v, want %v", got, want)
+			}
+		}
+	})
 }
 
 func FuzzScanner(f *testing.F) {
