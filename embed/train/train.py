@@ -4,6 +4,7 @@ import argparse
 from pathlib import Path
 
 import numpy as np
+from scipy.sparse import csr_matrix  # type: ignore[import-untyped]
 
 from model import BUCKETS, DIM, FIELDS, Batch, Floats, Forward, Ints, Model, unit
 
@@ -44,10 +45,27 @@ def batches(packages: list[Ints], run: int, rng: np.random.Generator) -> list[In
     return list(rng.permutation(halves).reshape(-1, BATCH))
 
 
-def contrastive(vectors: Floats, scale: float) -> tuple[float, Floats]:
-    """Returns the cross-entropy of finding each query's symbol, and its gradient."""
+def lexical(batch: Batch) -> Floats:
+    """Approximates each query's BM25 scores within the batch, relative to its best."""
+    n = batch.size // 2
+    counts = batch.counts @ np.array([8, 2, 1, 2, 1, 1], np.float32)
+    lengths = np.bincount(batch.text, counts, batch.size)
+    idf = np.log(batch.size / 4 / np.bincount(batch.row)[batch.row]).clip(0)
+    saturated = counts / (counts + 0.3 + 2.7 * lengths[batch.text] / lengths[n:].mean())
+    values = np.where(batch.text < n, idf, saturated).astype(np.float32)
+    matrix = csr_matrix((values, batch.row, np.searchsorted(batch.text, np.arange(batch.size + 1))))
+    matrix = matrix.copy()  # it shares batch.row
+    matrix.eliminate_zeros()
+    scores: Floats = (matrix[:n] @ matrix[n:].T).toarray()
+    scores /= scores.max(1, keepdims=True) + 1
+    return scores
+
+
+def contrastive(vectors: Floats, scale: float, prior: Floats) -> tuple[float, Floats]:
+    """Returns the cross-entropy of finding each query's symbol, and its gradient. With BM25 as
+    the prior, the model concentrates on what text search gets wrong."""
     queries, symbols = np.split(vectors, 2)
-    p = np.exp(scale * (queries @ symbols.T))
+    p = np.exp(scale * (queries @ symbols.T) + prior)
     p /= p.sum(1, keepdims=True)
     loss = float(-np.log(p.diagonal()).mean())
     p[np.diag_indices(len(p))] -= 1
@@ -66,11 +84,12 @@ def main() -> None:
     parser.add_argument("work", type=Path)
     parser.add_argument("out", type=Path)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--epochs", type=int, default=4)
-    parser.add_argument("--rate", type=float, default=0.2)
+    parser.add_argument("--epochs", type=int, default=5)
+    parser.add_argument("--rate", type=float, default=0.4)
     parser.add_argument("--damping", type=float, default=100)
-    parser.add_argument("--scale", type=float, default=18)
+    parser.add_argument("--scale", type=float, default=15)
     parser.add_argument("--dropout", type=float, default=0.1)
+    parser.add_argument("--lexical", type=float, default=2.5, help="weight of BM25 in the loss")
     parser.add_argument("--run", type=int, default=16)
     parser.add_argument("--doc-weight", type=float, default=1.5)
     parser.add_argument("--validate", action="store_true", help="hold out every 12th package")
@@ -88,7 +107,8 @@ def main() -> None:
         losses, todo = [], batches(pairs.packages, args.run, rng)
         for i, chosen in enumerate(todo):
             forward = Forward(model, pairs.batch(chosen, args.dropout, rng))
-            loss, gradient = contrastive(forward.vectors, args.scale)
+            prior = args.lexical * lexical(forward.batch)
+            loss, gradient = contrastive(forward.vectors, args.scale, prior)
             forward.backward(gradient, min(1, 2 - 2 * (epoch + i / len(todo)) / args.epochs))
             losses.append(loss)
         print(f"epoch {epoch + 1}: loss {np.mean(losses):.3f}", flush=True)
