@@ -19,6 +19,8 @@ type Meta struct {
 	Version     string `json:"v,omitempty"`
 	Expect      int    `json:"e,omitempty"` // bootstrap-expect
 	Leaving     bool   `json:"l,omitempty"` // the node is saying goodbye; set by Leave
+
+	MaxClusterVersion uint32 `json:"x,omitempty"` // see Advertised
 }
 
 const metaFormat = 1

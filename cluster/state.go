@@ -48,6 +48,9 @@ func (s *State) Apply(index, term uint64, command []byte) ([]byte, error) {
 	if refusal != nil {
 		next = old.clone()
 	}
+	if err := next.checkSupported(); err != nil {
+		return nil, &FatalError{what, err}
+	}
 	next.applied = index
 	s.publish(next)
 	return out, refusal

@@ -28,6 +28,7 @@ func (c *Init) apply(d *data) (any, error) {
 	}
 	d.clusterID, d.name, d.founded = c.ClusterID, c.Name, c.NowMillis
 	d.shards, d.rf = m, c.ReplicationFactor
+	d.version = c.Version
 	d.meta = foundingMeta(c.Nodes)
 	return InitResult{m}, nil
 }

@@ -41,6 +41,7 @@ type Init struct {
 	Nodes             []string `json:"nodes"`
 	Shards            int      `json:"shards"`
 	ReplicationFactor int      `json:"rf"`
+	Version           Version  `json:"version,omitempty"` // omitted for VersionBase
 	NowMillis         int64    `json:"now"`
 }
 
@@ -183,7 +184,7 @@ func newCommand(kind string) Command {
 		&CommitImport{}, &AbortImport{}, &Expire{}, &OutcomeDone{}, &ExtendWindow{}, &AddPin{},
 		&RemovePin{}, &AdvanceSafepoint{}, &StartOperator{}, &AdvanceOperator{},
 		&CancelOperator{}, &EnableTransactions{},
-		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}} {
+		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}} {
 		if c.Kind() == kind {
 			return c
 		}

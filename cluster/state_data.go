@@ -32,6 +32,7 @@ type data struct {
 	name      string
 	founded   int64
 	rf        int
+	version   Version // zero stands for VersionBase
 	shards    Map
 	time      timeline
 	lastRepo  graph.RepoID

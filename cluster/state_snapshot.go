@@ -36,6 +36,9 @@ type stored struct {
 	Pending  []*outcome    `json:"pending"`
 	Tail     []*outcome    `json:"tail"`
 	Required []ShardIndex  `json:"required"`
+
+	// The fields below are empty at VersionBase, whose nodes refuse fields that they do not know.
+	Version Version `json:"version,omitempty"`
 }
 
 // storedMembers is members in a snapshot.
@@ -54,6 +57,7 @@ func (s *Snapshot) Encode() ([]byte, error) {
 		Horizon: d.horizon, storedMembers: storedMembers{d.nodes, d.meta, d.forgotten},
 		Repos: d.sortedRepos(), Claims: d.sortedClaims(),
 		Imports: d.imports, Ended: d.ended, Pending: d.pending, Tail: d.tail, Required: d.required,
+		Version: d.version,
 	})
 	if err != nil {
 		return nil, graph.Errorf("cluster.Encode", graph.KindInternal, "%w", err)
@@ -95,7 +99,7 @@ func decodeSnapshot(b []byte) (*data, error) {
 		shards: st.Map, time: st.Time, tasks: tasks{st.Operators, st.Jobs}, lastRepo: st.LastRepo,
 		horizon: st.Horizon, members: members{st.Nodes, st.Meta, st.Forgotten},
 		imports: st.Imports, ended: st.Ended,
-		pending: st.Pending, tail: st.Tail, required: st.Required,
+		pending: st.Pending, tail: st.Tail, required: st.Required, version: st.Version,
 		repos:  map[graph.RepoID]*Repository{},
 		names:  map[string]graph.RepoID{},
 		claims: map[Package]Claim{},
@@ -153,7 +157,8 @@ func (d *data) check(repos, claims int) error {
 				c.Repo)
 		}
 	}
-	return firstError(d.time.check(), d.checkOperators(), d.jobs.Check(), d.checkOrder())
+	return firstError(d.checkSupported(), d.time.check(), d.checkOperators(),
+		d.jobs.Check(), d.checkOrder())
 }
 
 // checkOrder verifies the orders that searches rely on.

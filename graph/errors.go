@@ -87,6 +87,9 @@ const (
 	ReasonNotRepeatable Reason = "NOT_REPEATABLE"    // rows differ each time
 )
 
+// ReasonNotEnabled marks a feature that needs newer nodes or a higher cluster version.
+const ReasonNotEnabled Reason = "NOT_ENABLED"
+
 // Error returns "op: message: cause (remedy)".
 func (e *Error) Error() string {
 	var b strings.Builder

@@ -91,7 +91,7 @@ func (n *Node) gossipMeta() cluster.Meta {
 	return cluster.Meta{ClusterName: n.opts.ClusterName, ClusterID: n.clusterID(),
 		ClientAddr: n.advertised(n.servers.clientL), PeerAddr: n.advertised(n.servers.peerL),
 		OpsAddr: n.advertised(n.servers.opsL), Version: n.opts.Version,
-		Expect: n.opts.BootstrapExpect}
+		Expect: n.opts.BootstrapExpect, MaxClusterVersion: uint32(n.supportedVersion())}
 }
 
 func (n *Node) openGossip() (host.Gossip, error) {
@@ -230,6 +230,16 @@ func (f *founding) become(clusterID string) error {
 	return f.node.gossip.UpdateMeta(f.node.gossipMeta())
 }
 
+// recordVersion notes the cluster version in the data directory, so that older programs refuse it.
+// A failure is retried at the next change: the meta log stops such programs too, only later.
+func (f *founding) recordVersion(v cluster.Version) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if err := f.node.dir.RecordClusterVersion(uint32(v)); err != nil {
+		f.node.logger.Warn("recording the cluster version", "err", err)
+	}
+}
+
 // send asks members for their pledge, side by side.
 func (f *founding) send(ctx context.Context, a cluster.Action) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -362,9 +372,13 @@ func (f *founding) allFounded(p *cluster.Pledge) bool {
 func (f *founding) proposeInit(ctx context.Context, p *cluster.Pledge) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	_, err := f.node.proposeMeta(ctx, &cluster.Init{ClusterID: p.ClusterID, Name: p.Name,
+	cmd := &cluster.Init{ClusterID: p.ClusterID, Name: p.Name,
 		Nodes: p.IDs(), Shards: cmp.Or(f.node.opts.Shards, settings.DefaultShards),
-		ReplicationFactor: min(defaultReplicationFactor, len(p.Members)), NowMillis: nowMillis()})
+		ReplicationFactor: min(defaultReplicationFactor, len(p.Members)), NowMillis: nowMillis()}
+	if v := f.node.initialVersion(ctx, p.IDs()); v > cluster.VersionBase {
+		cmd.Version = v
+	}
+	_, err := f.node.proposeMeta(ctx, cmd)
 	if err != nil && ctx.Err() == nil {
 		f.node.logger.Warn("founding the cluster", "err", err)
 	}

@@ -117,6 +117,9 @@ func (n *Node) open() (err error) {
 	if n.dir, err = datadir.Open(n.opts.Host.FS, n.opts.DataDir, n.opts.ClusterName); err != nil {
 		return err
 	}
+	if v := n.dir.ClusterVersion(); v > uint32(n.supportedVersion()) {
+		return tooOld(n.id(), uint32(n.supportedVersion()), v)
+	}
 	n.logger = n.logger.With("node", n.id())
 	if err := n.listenAll(); err != nil {
 		return err
@@ -128,7 +131,8 @@ func (n *Node) open() (err error) {
 	n.peers = newPeers(n.tls.PeerDial, n.resolve, n.opts.Host.Calls)
 	n.trans, err = transport.New(transport.Options{NodeID: n.id(), ClusterID: n.clusterID,
 		Resolve: n.resolve, TLS: n.tls.PeerDial, Logger: n.logger, Dial: n.opts.Host.Dial,
-		Calls: n.opts.Host.Calls})
+		Calls: n.opts.Host.Calls, MaxClusterVersion: uint32(n.supportedVersion()),
+		Admit: n.admitVersion})
 	if err != nil {
 		return err
 	}
@@ -300,6 +304,7 @@ func (n *Node) run(ctx context.Context) {
 	n.tasks.Go(func() { n.servers.shape.Run(ctx) })
 	for {
 		snap := n.meta.state.Snapshot()
+		n.founding.recordVersion(snap.Version())
 		n.groups.Reconcile(snap)
 		select {
 		case <-ctx.Done():

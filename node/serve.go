@@ -50,6 +50,7 @@ func (n *Node) serve() {
 		Queries: n.servers.queries, Vertices: &vertexServer{node: n}, Around: n.around})
 	ingestv1.RegisterIngestServiceServer(n.servers.client, newIngestServer(n))
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
+	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
 	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.servers.txns))

@@ -31,6 +31,9 @@ func (s *replicaServer) Troubles(context.Context, *peerv1.TroublesRequest) (
 // Enrol implements ReplicaService.
 func (s *replicaServer) Enrol(ctx context.Context, req *peerv1.EnrolRequest) (
 	*peerv1.EnrolResponse, error) {
+	if err := s.node.admitVersion(req.GetNodeId(), req.GetMaxClusterVersion()); err != nil {
+		return nil, err
+	}
 	inc, err := s.node.enrolHere(ctx, req.GetNodeId(), req.GetLost())
 	return &peerv1.EnrolResponse{Incarnation: inc}, err
 }
@@ -105,6 +108,7 @@ func (n *Node) enrolAt(ctx context.Context, node string, lost uint64) (uint64, e
 	}
 	ctx, cancel := context.WithTimeout(ctx, askNode)
 	defer cancel()
-	resp, err := client.Enrol(ctx, &peerv1.EnrolRequest{NodeId: n.id(), Lost: lost})
+	resp, err := client.Enrol(ctx, &peerv1.EnrolRequest{NodeId: n.id(), Lost: lost,
+		MaxClusterVersion: uint32(n.supportedVersion())})
 	return resp.GetIncarnation(), fromPeer(err)
 }

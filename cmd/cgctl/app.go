@@ -115,7 +115,7 @@ func (a *app) command() *cobra.Command {
 		a.neighborsCommand(), a.impactCommand(), a.pathCommand())
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
-		a.jobCommand(), a.devCommand())
+		a.jobCommand(), a.upgradeCommand(), a.devCommand())
 	root.AddCommand(a.versionCommand())
 	return root
 }

@@ -160,3 +160,6 @@ func (m protoJSON) MarshalJSON() ([]byte, error) {
 
 // printLine writes a value as one line of JSON, for answers that go on.
 func (a *app) printLine(v any) error { return json.NewEncoder(a.out).Encode(v) }
+
+// note writes a status line to stderr.
+func (a *app) note(format string, args ...any) { fmt.Fprintf(a.err, "# "+format+"\n", args...) }

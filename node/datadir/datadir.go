@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
@@ -58,6 +59,8 @@ type Identity struct {
 	// RaftLog is how the logs of the data groups are kept; noted before the first is made. A
 	// directory that has logs and no note is an older one, of SharedLog.
 	RaftLog string `json:"raft_log,omitempty"`
+	// ClusterVersion is set once the cluster is above its first version.
+	ClusterVersion uint32 `json:"cluster_version,omitempty"`
 }
 
 // Dir is an open, locked data directory.
@@ -66,6 +69,8 @@ type Dir struct {
 	FS   raftlog.FS
 	lock io.Closer
 	ID   Identity
+
+	version atomic.Uint32 // ID.ClusterVersion, once it is durable
 }
 
 // Open locks the directory and reads or makes the node's identity. Without a file system it is on
@@ -146,10 +151,11 @@ func (d *Dir) load(clusterName string) error {
 	if err := json.Unmarshal(data, &d.ID); err != nil {
 		return graph.Errorf(nodeFileOp, graph.KindCorrupt, "%s: %w", d.Join(nodeFile), err)
 	}
-	if d.ID.Format != dirFormat {
+	d.version.Store(d.ID.ClusterVersion)
+	if d.ID.Format != dirFormat && d.ID.Format != versionedFormat {
 		return graph.Errorf(nodeFileOp, graph.KindUnsupported,
-			"data directory %s has format %d, this program reads %d", d.Path, d.ID.Format,
-			dirFormat).WithRemedy("run the version that wrote it, or ingest again into a new one")
+			"data directory %s has format %d, this program reads %d and %d", d.Path, d.ID.Format,
+			dirFormat, versionedFormat).WithRemedy("run the version that wrote it")
 	}
 	if d.ID.ClusterName != clusterName {
 		return graph.Errorf(nodeFileOp, graph.KindConflict,

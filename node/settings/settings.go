@@ -49,6 +49,9 @@ var All = []Setting{
 	{"shards", strconv.Itoa(DefaultShards),
 		"number of shards in a new cluster; must match on all nodes",
 		func(o *Options, v string) (err error) { o.Shards, err = number(v, cluster.MaxShards); return }},
+	{"max-cluster-version", "0", "highest cluster version that this node advertises, to keep a " +
+		"rollback possible; 0 is the newest it supports",
+		func(o *Options, v string) (err error) { o.MaxClusterVersion, err = number(v, 1<<16); return }},
 	{"locality", "", "where the node runs, e.g. region=eu,zone=a",
 		str(func(o *Options) *string { return &o.Locality })},
 	{"raft-log", datadir.SharedLog, "Raft log store: shared (one log for all shards) or boltdb " +

@@ -255,6 +255,9 @@ func (l *lane) open(
 		return nil, fmt.Errorf("%w: reached node %q of cluster %q, wanted node %q of cluster %q",
 			ErrRefused, got.GetNodeId(), got.GetClusterId(), l.peer.id, hello.ClusterId)
 	}
+	if err := l.t.admit(resp.GetHello()); err != nil {
+		return nil, fmt.Errorf("%w: %v", ErrRefused, err)
+	}
 	return stream, nil
 }
 

@@ -52,6 +52,10 @@ type Options struct {
 	NodeID string
 	// ClusterID returns the id of this node's cluster, empty while it is not known yet.
 	ClusterID func() string
+	// MaxClusterVersion is the newest cluster version that this node supports; peers are told.
+	MaxClusterVersion uint32
+	// Admit refuses a peer by the version that it advertises; nil admits all.
+	Admit func(nodeID string, maxClusterVersion uint32) error
 	// Resolve returns the current address of a node; it is asked at every connect.
 	Resolve func(nodeID string) (addr string, err error)
 	// Dial opens a connection to an address; nil means TCP.

@@ -101,6 +101,9 @@ func (t *Transport) checkHello(h *peerv1.PeerHello) error {
 				"this is node %s, the caller %s wanted node %s: its address is out of date",
 				t.opts.NodeID, h.NodeId, h.TargetNodeId)
 		}
+		if err := t.admit(h); err != nil {
+			return status.Error(codes.FailedPrecondition, err.Error())
+		}
 		return nil
 	}()
 	if err != nil {

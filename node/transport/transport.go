@@ -203,5 +203,15 @@ func (t *Transport) hello(target string, lane Lane) *peerv1.PeerHello {
 		NodeId:       t.opts.NodeID,
 		TargetNodeId: target,
 		Lane:         lane.wire(),
+
+		MaxClusterVersion: t.opts.MaxClusterVersion,
 	}
+}
+
+// admit checks the version in a peer's hello.
+func (t *Transport) admit(h *peerv1.PeerHello) error {
+	if t.opts.Admit == nil {
+		return nil
+	}
+	return t.opts.Admit(h.GetNodeId(), h.GetMaxClusterVersion())
 }

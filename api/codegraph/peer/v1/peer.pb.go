@@ -1800,8 +1800,10 @@ type ReplicaStatusResponse struct {
 	NodeId        string                 `protobuf:"bytes,2,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	DiskFreeBytes uint64                 `protobuf:"varint,3,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
 	Version       string                 `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Newest cluster version that the node supports; zero means 1.
+	MaxClusterVersion uint32 `protobuf:"varint,5,opt,name=max_cluster_version,json=maxClusterVersion,proto3" json:"max_cluster_version,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ReplicaStatusResponse) Reset() {
@@ -1860,6 +1862,13 @@ func (x *ReplicaStatusResponse) GetVersion() string {
 		return x.Version
 	}
 	return ""
+}
+
+func (x *ReplicaStatusResponse) GetMaxClusterVersion() uint32 {
+	if x != nil {
+		return x.MaxClusterVersion
+	}
+	return 0
 }
 
 // PledgeRequest proposes a cluster.
@@ -2306,12 +2315,13 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\n" +
 	"disk_bytes\x18\n" +
 	" \x01(\x04R\tdiskBytes\x12/\n" +
-	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\xaf\x01\n" +
+	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\xdf\x01\n" +
 	"\x15ReplicaStatusResponse\x12;\n" +
 	"\breplicas\x18\x01 \x03(\v2\x1f.codegraph.peer.v1.ReplicaStateR\breplicas\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\x12&\n" +
 	"\x0fdisk_free_bytes\x18\x03 \x01(\x04R\rdiskFreeBytes\x12\x18\n" +
-	"\aversion\x18\x04 \x01(\tR\aversion\"\x86\x01\n" +
+	"\aversion\x18\x04 \x01(\tR\aversion\x12.\n" +
+	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\"\x86\x01\n" +
 	"\rPledgeRequest\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +

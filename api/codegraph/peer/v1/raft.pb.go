@@ -218,9 +218,11 @@ type PeerHello struct {
 	// The node uuid that the sender believes to have reached.
 	TargetNodeId string `protobuf:"bytes,3,opt,name=target_node_id,json=targetNodeId,proto3" json:"target_node_id,omitempty"`
 	// The lane that is opened; set by the client only.
-	Lane          RaftLane `protobuf:"varint,4,opt,name=lane,proto3,enum=codegraph.peer.v1.RaftLane" json:"lane,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Lane RaftLane `protobuf:"varint,4,opt,name=lane,proto3,enum=codegraph.peer.v1.RaftLane" json:"lane,omitempty"`
+	// Newest cluster version that the node supports; zero means 1.
+	MaxClusterVersion uint32 `protobuf:"varint,5,opt,name=max_cluster_version,json=maxClusterVersion,proto3" json:"max_cluster_version,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *PeerHello) Reset() {
@@ -279,6 +281,13 @@ func (x *PeerHello) GetLane() RaftLane {
 		return x.Lane
 	}
 	return RaftLane_RAFT_LANE_UNSPECIFIED
+}
+
+func (x *PeerHello) GetMaxClusterVersion() uint32 {
+	if x != nil {
+		return x.MaxClusterVersion
+	}
+	return 0
 }
 
 // LaneRequest is a frame from the caller: a hello or a batch of calls.
@@ -1926,13 +1935,14 @@ var File_codegraph_peer_v1_raft_proto protoreflect.FileDescriptor
 
 const file_codegraph_peer_v1_raft_proto_rawDesc = "" +
 	"\n" +
-	"\x1ccodegraph/peer/v1/raft.proto\x12\x11codegraph.peer.v1\"\x9a\x01\n" +
+	"\x1ccodegraph/peer/v1/raft.proto\x12\x11codegraph.peer.v1\"\xca\x01\n" +
 	"\tPeerHello\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\x12$\n" +
 	"\x0etarget_node_id\x18\x03 \x01(\tR\ftargetNodeId\x12/\n" +
-	"\x04lane\x18\x04 \x01(\x0e2\x1b.codegraph.peer.v1.RaftLaneR\x04lane\"t\n" +
+	"\x04lane\x18\x04 \x01(\x0e2\x1b.codegraph.peer.v1.RaftLaneR\x04lane\x12.\n" +
+	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\"t\n" +
 	"\vLaneRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1c.codegraph.peer.v1.PeerHelloR\x05hello\x121\n" +
 	"\x05calls\x18\x02 \x03(\v2\x1b.codegraph.peer.v1.RaftCallR\x05calls\"z\n" +

@@ -49,6 +49,11 @@ func (m *PeerHello) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.MaxClusterVersion != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.MaxClusterVersion))
+		i--
+		dAtA[i] = 0x28
+	}
 	if m.Lane != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Lane))
 		i--
@@ -1549,6 +1554,9 @@ func (m *PeerHello) SizeVT() (n int) {
 	if m.Lane != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Lane))
 	}
+	if m.MaxClusterVersion != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.MaxClusterVersion))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2281,6 +2289,25 @@ func (m *PeerHello) UnmarshalVTUnsafe(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.Lane |= RaftLane(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MaxClusterVersion", wireType)
+			}
+			m.MaxClusterVersion = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MaxClusterVersion |= uint32(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

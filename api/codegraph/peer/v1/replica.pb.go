@@ -215,9 +215,11 @@ type EnrolRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	// The newest incarnation whose log the node has no more; zero: none.
-	Lost          uint64 `protobuf:"varint,2,opt,name=lost,proto3" json:"lost,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Lost uint64 `protobuf:"varint,2,opt,name=lost,proto3" json:"lost,omitempty"`
+	// Newest cluster version that the node supports; zero means 1.
+	MaxClusterVersion uint32 `protobuf:"varint,3,opt,name=max_cluster_version,json=maxClusterVersion,proto3" json:"max_cluster_version,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *EnrolRequest) Reset() {
@@ -260,6 +262,13 @@ func (x *EnrolRequest) GetNodeId() string {
 func (x *EnrolRequest) GetLost() uint64 {
 	if x != nil {
 		return x.Lost
+	}
+	return 0
+}
+
+func (x *EnrolRequest) GetMaxClusterVersion() uint32 {
+	if x != nil {
+		return x.MaxClusterVersion
 	}
 	return 0
 }
@@ -585,10 +594,11 @@ const file_codegraph_peer_v1_replica_proto_rawDesc = "" +
 	"\x06errors\x18\x01 \x03(\v2/.codegraph.peer.v1.TroublesResponse.ErrorsEntryR\x06errors\x1a9\n" +
 	"\vErrorsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\";\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"k\n" +
 	"\fEnrolRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x12\n" +
-	"\x04lost\x18\x02 \x01(\x04R\x04lost\"1\n" +
+	"\x04lost\x18\x02 \x01(\x04R\x04lost\x12.\n" +
+	"\x13max_cluster_version\x18\x03 \x01(\rR\x11maxClusterVersion\"1\n" +
 	"\rEnrolResponse\x12 \n" +
 	"\vincarnation\x18\x01 \x01(\x04R\vincarnation\"\x13\n" +
 	"\x11MetaStatusRequest\"\x93\x01\n" +
