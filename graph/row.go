@@ -43,6 +43,13 @@ const (
 	RowTxn     = 'T'
 )
 
+// The row kinds of search documents (package graph/document). Their keys have the shape of F keys.
+const (
+	RowSymbols = 'Y'
+	RowSource  = 'S'
+	RowVectors = 'V'
+)
+
 // Index names one exact-value index among the X rows. Values are stored.
 type Index uint8
 
@@ -194,7 +201,7 @@ func ParseRow(key []byte) (RowInfo, error) {
 		return r.tail(key, rest, 0)
 	case RowOut, RowIn:
 		return r.tail(key, rest, partLen)
-	case RowOwner:
+	case RowOwner, RowSymbols, RowSource, RowVectors:
 		if len(rest) != 2+ownerLen+partLen {
 			return r, badRow(key)
 		}

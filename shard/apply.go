@@ -99,8 +99,8 @@ func (a *applier) entry(e *Entry) (Result, error) {
 		return r, nil
 	}
 	switch c.typ {
-	case cmdWrite:
-		err = a.write(e, c.body, &r)
+	case cmdWrite, cmdDocumentWrite:
+		err = a.write(e, &c, &r)
 	case cmdOutcome:
 		err = a.outcome(e, c.body, &r)
 	case cmdConfigure:

@@ -46,7 +46,9 @@ const (
 	cmdResolve   commandType = 8
 	cmdDigest    commandType = 9
 	cmdMany      commandType = 10
-	commands     commandType = 11 // after the last
+
+	cmdDocumentWrite commandType = 11 // from cluster version 2
+	commands         commandType = 12 // after the last
 )
 
 const (

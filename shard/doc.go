@@ -62,6 +62,7 @@
 //	L | first 17 bytes of the name | rest | 00 | txn16       (no version)
 //	T | slot1 | txn16              | key of what is staged   (no version)
 //	M | ...                          (no suffix)
+//	Y, S, V | slot2 | owner8 | part2 | layer4 | ^import8     (no suffix: the comparer predates them)
 //
 // The X rows of transactions (owner 0) end in ^commit8, too. Prefixes of one kind have one length,
 // or end in the only zero byte of their value. So comparing prefixes and then suffixes is comparing

@@ -115,7 +115,7 @@ func rowSlot(key []byte) (graph.Slot, bool) {
 		want = 1 + idLen + ownerLen
 	case graph.RowOut, graph.RowIn:
 		want = 1 + idLen + ownerLen + partLen
-	case graph.RowOwner:
+	case graph.RowOwner, graph.RowSymbols, graph.RowSource, graph.RowVectors:
 		want = 1 + 2 + ownerLen + partLen
 	case graph.RowIndex:
 		at = indexPrefixLen(key)

@@ -89,6 +89,9 @@ func (v *View) open() error {
 // Applied returns the log index of the state that the view sees.
 func (v *View) Applied() uint64 { return v.Sight.Applied }
 
+// Shard returns the replica that the view reads.
+func (v *View) Shard() *Shard { return v.s }
+
 // Close ends the view.
 func (v *View) Close() error {
 	var err error

@@ -5,14 +5,15 @@ import (
 	"encoding/binary"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/document"
 	"github.com/codegraphdb/codegraph/internal/planted"
 )
 
 func bigU64(b []byte) uint64 { return binary.BigEndian.Uint64(b) }
 
 // write applies a batch of an import, as a whole or not at all.
-func (a *applier) write(e *Entry, body []byte, r *Result) error {
-	b, err := graph.DecodeBatch(body)
+func (a *applier) write(e *Entry, c *command, r *Result) error {
+	b, err := graph.DecodeBatch(c.body)
 	if graph.IsKind(err, graph.KindUnsupported) {
 		return err
 	}
@@ -34,7 +35,7 @@ func (a *applier) write(e *Entry, body []byte, r *Result) error {
 		r.SealIndex = s.sealed
 		return nil
 	}
-	if r.Err = a.checkRows(b); r.Err != nil {
+	if r.Err = a.checkRows(b, c.typ == cmdDocumentWrite); r.Err != nil {
 		return nil
 	}
 	if err := a.rows(s, b); err != nil {
@@ -50,11 +51,14 @@ func (a *applier) write(e *Entry, body []byte, r *Result) error {
 }
 
 // checkRows refuses a batch with rows that are malformed, not of this shard, or there twice.
-func (a *applier) checkRows(b *graph.Batch) error {
+func (a *applier) checkRows(b *graph.Batch, documents bool) error {
 	sorted := true
 	for i := range b.Rows {
 		key := b.Rows[i].Key
 		slot, ok := ingestSlot(key)
+		if documents && document.IsRow(key[0]) {
+			slot, ok = rowSlot(key)
+		}
 		if !ok {
 			return errorf("Apply", graph.KindInvalid, "import %s, batch %d: row %d: key %x is malformed",
 				b.Import, b.Seq, i, key[:min(len(key), 64)])
@@ -85,14 +89,20 @@ func (a *applier) checkRows(b *graph.Batch) error {
 // earlier attempt.
 func (a *applier) rows(s *importState, b *graph.Batch) error {
 	again := s.written.Add(b.Rows)
-	if len(again) > 0 && a.wrote { // a look-up would miss what is in the batch
+	documents := a.st.kinds[graph.RowSymbols] > 0 || HasDocuments(b)
+	if documents || len(again) > 0 && a.wrote { // a look-up would miss what is in the batch
 		if err := a.commit(); err != nil {
 			return err
 		}
 	}
+	if err := a.supersedeDocuments(b); err != nil {
+		return errorf("Apply", graph.KindOther, "shard %d: %w", a.st.desc.ID, err)
+	}
 	for i := range b.Rows {
 		row := &b.Rows[i]
-		if err := a.put(b.Import, i, row, again[keyOwner(row.Key)]); err != nil {
+		// A document row may replace a tombstone that an earlier batch caused.
+		lookUp := document.IsRow(row.Key[0]) || again[keyOwner(row.Key)]
+		if err := a.put(b.Import, i, row, lookUp); err != nil {
 			return errorf("Apply", graph.KindOther, "shard %d: %w", a.st.desc.ID, err)
 		}
 	}

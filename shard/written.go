@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/document"
 )
 
 const (
@@ -101,7 +102,8 @@ func (p *ownerPart) meets(other keySpan) bool {
 // keyOwner returns the owner in a well-formed row key of the kinds that imports write.
 func keyOwner(key []byte) graph.OwnerID {
 	const ownerLen, partLen = 8, 2
-	if kind := key[0]; kind == graph.RowOut || kind == graph.RowIn || kind == graph.RowOwner {
+	if kind := key[0]; kind == graph.RowOut || kind == graph.RowIn || kind == graph.RowOwner ||
+		document.IsRow(kind) {
 		key = key[:len(key)-partLen]
 	}
 	return graph.OwnerID(binary.BigEndian.Uint64(key[len(key)-ownerLen:]))

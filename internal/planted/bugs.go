@@ -23,4 +23,5 @@ const (
 	NoWatchdog     Bug = "no-watchdog"     // a leader whose disk stands still stays
 	ClosedTooHigh  Bug = "closed-too-high" // a closed timestamp is above a write under way
 	NoBarrier      Bug = "no-barrier"      // a new leader serves before its term's barrier
+	StaleDocuments Bug = "stale-documents" // a deleted file stays in the search index
 )

@@ -16,8 +16,9 @@ type Outcomes struct {
 	Safepoint graph.Timestamp
 	Pins      []graph.Timestamp // sorted; never changed
 
-	mu   sync.RWMutex
-	byID map[graph.Timestamp]decided
+	mu     sync.RWMutex
+	byID   map[graph.Timestamp]decided
+	newest decided // by commit
 }
 
 type decided struct {
@@ -39,6 +40,9 @@ func (o *Outcomes) Add(id graph.Timestamp, index uint64, commit graph.Timestamp)
 		o.byID = map[graph.Timestamp]decided{}
 	}
 	o.byID[id] = decided{index, commit}
+	if commit > o.newest.commit {
+		o.newest = o.byID[id]
+	}
 }
 
 // get returns the commit timestamp of an import as of a log index, zero if it is aborted; ended is
@@ -51,6 +55,22 @@ func (o *Outcomes) get(id graph.Timestamp, index uint64) (commit graph.Timestamp
 		return 0, false
 	}
 	return d.commit, true
+}
+
+// LastCommit returns the latest commit at or below a timestamp that is known as of a log index, or
+// zero.
+func (o *Outcomes) LastCommit(at graph.Timestamp, index uint64) (last graph.Timestamp) {
+	o.mu.RLock()
+	defer o.mu.RUnlock()
+	if o.newest.commit <= at && o.newest.index <= index {
+		return o.newest.commit
+	}
+	for _, d := range o.byID {
+		if d.commit <= at && d.index <= index {
+			last = max(last, d.commit)
+		}
+	}
+	return last
 }
 
 // Sight is a read at one timestamp.
