@@ -12,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/query/exec"
 	"github.com/codegraphdb/codegraph/query/read"
+	"github.com/codegraphdb/codegraph/query/search"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
@@ -66,6 +67,8 @@ type Env struct {
 	Source   Source
 	Snapshot *Snapshot
 	Limits   Limits
+	// Index serves ranked search and source text; nil if there is none.
+	Index search.Backend
 	// Procedures finds further procedures by name, before those that there are always; nil for none.
 	Procedures func(name string) *Procedure
 	// Functions is what functions ask of the outside; nil stands for the machine's clock and chance.
@@ -93,12 +96,13 @@ const (
 	GapUnresolved
 	GapSkippedFiles
 	GapShardUnavailable
+	GapNotIndexed
 )
 
 // String returns the cause in words.
 func (c GapCause) String() string {
 	names := [...]string{"none", "limit", "deadline", "unresolved", "skipped files",
-		"shard unavailable"}
+		"shard unavailable", "not indexed"}
 	if int(c) < len(names) {
 		return names[c]
 	}

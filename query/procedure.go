@@ -21,7 +21,7 @@ type builtin struct {
 // builtins is never written after its making.
 var builtins = func() map[string]*builtin {
 	out := map[string]*builtin{}
-	for _, b := range slices.Concat(schemaProcedures(), codeProcedures()) {
+	for _, b := range slices.Concat(schemaProcedures(), codeProcedures(), searchProcedures()) {
 		out[b.Name] = &b
 	}
 	return out
@@ -212,8 +212,6 @@ func codeProcedures() []builtin {
 		procedureOf("cg.path", 2, []check.Field{field("from", symbol.Type.Is),
 			field("to", symbol.Type.Is), field("depth", check.Integer)},
 			[]check.Field{field("path", check.Path)}, callPath),
-		procedureOf("cg.search", 1, []check.Field{field("text", check.String),
-			field("limit", check.Integer)}, []check.Field{field("node", check.Vertex)}, callSearch),
 	}
 }
 
@@ -293,25 +291,4 @@ func callPath(c *call, p *ProcedureCall) error {
 		return err
 	}
 	return p.Yield(path)
-}
-
-func callSearch(c *call, p *ProcedureCall) error {
-	limit, err := number(p, 1, DefaultSearchRows, c.r.Limits().MaxRows)
-	if err != nil {
-		return err
-	}
-	text, ok := p.Args[0].(string)
-	if !ok {
-		return nil
-	}
-	found, err := c.search(p.Ctx, SearchRequest{Text: text, Limit: limit}, 0)
-	if err != nil {
-		return err
-	}
-	for _, v := range found {
-		if err := p.Yield(v); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -74,7 +74,8 @@ func (c *call) search(ctx context.Context, req SearchRequest, repo graph.RepoID)
 		limit = DefaultSearchRows
 	}
 	limit = min(limit, c.r.Limits().MaxRows)
-	s := &search{call: c, kinds: req.Kinds, repo: repo, limit: limit, had: map[*read.Vertex]bool{}}
+	s := &nameSearch{call: c, kinds: req.Kinds, repo: repo, limit: limit,
+		had: map[*read.Vertex]bool{}}
 	s.name = text
 	if at := strings.LastIndexAny(text, "./"); at > 0 && at < len(text)-1 {
 		s.within, s.name = strings.ToLower(text[:at]), text[at+1:]
@@ -86,8 +87,8 @@ func (c *call) search(ctx context.Context, req SearchRequest, repo graph.RepoID)
 	return found, c.r.Fetch(ctx, found, false)
 }
 
-// search collects matches.
-type search struct {
+// nameSearch collects matches.
+type nameSearch struct {
 	*call
 	name   string
 	within string // lower case; what the container is called like
@@ -112,7 +113,7 @@ const (
 	rankSubstring
 )
 
-func (s *search) run(ctx context.Context, mode SearchMode) error {
+func (s *nameSearch) run(ctx context.Context, mode SearchMode) error {
 	lower := strings.ToLower(s.name)
 	passes := []struct {
 		mode SearchMode
@@ -146,7 +147,7 @@ func (s *search) run(ctx context.Context, mode SearchMode) error {
 	return nil
 }
 
-func (s *search) pass(ctx context.Context, spec *graph.ScanSpec, rank int) error {
+func (s *nameSearch) pass(ctx context.Context, spec *graph.ScanSpec, rank int) error {
 	parts := camel.Words(s.name)
 	return s.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 		for _, v := range batch {
@@ -164,7 +165,7 @@ func (s *search) pass(ctx context.Context, spec *graph.ScanSpec, rank int) error
 }
 
 // outside tells whether v is not in a container that is called like s.within.
-func (s *search) outside(v *read.Vertex) bool {
+func (s *nameSearch) outside(v *read.Vertex) bool {
 	if s.within == "" {
 		return false
 	}
@@ -175,7 +176,7 @@ func (s *search) outside(v *read.Vertex) bool {
 
 // order compares by rank, then puts definitions before files, exported ones and ones outside of
 // tests before others, short names before long ones.
-func (s *search) order(v *read.Vertex, rank int) int {
+func (s *nameSearch) order(v *read.Vertex, rank int) int {
 	if rank == rankFold && v.Props.Name == s.name {
 		rank = rankEqual
 	}
@@ -190,7 +191,7 @@ func (s *search) order(v *read.Vertex, rank int) int {
 }
 
 // best sorts what was found and cuts it at the limit.
-func (s *search) best() []*read.Vertex {
+func (s *nameSearch) best() []*read.Vertex {
 	if cut := len(s.found) - s.limit; cut > 0 {
 		s.gap(GapLimit, uint64(cut), false, "only the best %d matches are listed", s.limit)
 		slices.SortFunc(s.found, func(a, b match) int { return cmp.Compare(a.order, b.order) })

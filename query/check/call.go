@@ -28,8 +28,8 @@ func (c *checker) call(call *ast.Call, alone bool) []Field {
 	}
 	var columns []Field
 	if known != nil && len(call.Yield) == 0 && alone {
-		columns = known.Out
-		for _, out := range known.Out {
+		columns = known.DefaultOut()
+		for _, out := range columns {
 			c.scope.bind(out.Name, out.Type)
 		}
 	}

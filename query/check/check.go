@@ -20,7 +20,12 @@ type Procedure struct {
 	Name    string
 	In, Out []Field
 	Least   int // how many of In must be given; the others come last
+	// OnRequest is how many of the last columns are returned only if YIELD names them.
+	OnRequest int
 }
+
+// DefaultOut returns the columns of a call that names none.
+func (p *Procedure) DefaultOut() []Field { return p.Out[:len(p.Out)-p.OnRequest] }
 
 // Field is an argument or a column of a procedure.
 type Field struct {

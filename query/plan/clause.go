@@ -220,7 +220,7 @@ func (b *binder) procedure(c *ast.Call) ([]Op, []column) {
 		yield(slices.IndexFunc(known.Out, func(f check.Field) bool { return f.Name == y.Field.Text }),
 			as.Text)
 	}
-	for i, out := range known.Out {
+	for i, out := range known.DefaultOut() {
 		if len(c.Yield) == 0 {
 			yield(i, out.Name)
 		}

@@ -98,6 +98,9 @@ type Revision struct {
 	Skipped    uint64 // files not parsed
 	Partial    uint64 // files parsed in part
 	Unresolved uint64 // calls whose target is not known
+
+	Indexed bool     // every file has a search document
+	Models  []string // and vectors of these models
 }
 
 // RepoName returns the name of a repository, empty if the snapshot does not have it.
