@@ -219,6 +219,7 @@ func (c *Client) do(ctx context.Context, p policy,
 	var last *Error
 	for {
 		answered := false
+		var tooOld *Error
 		for _, n := range c.order() {
 			err := n.call(ctx, p, call)
 			if err == nil {
@@ -228,6 +229,10 @@ func (c *Client) do(ctx context.Context, p policy,
 			if ctx.Err() != nil {
 				return ended(ctx, p.op, err, last)
 			}
+			if err.Detail == nil && err.Reason == graph.ReasonNotEnabled {
+				tooOld = err // during an upgrade, another node may have the method
+				continue
+			}
 			if !p.again(err) {
 				return err
 			}
@@ -236,6 +241,9 @@ func (c *Client) do(ctx context.Context, p policy,
 				last = err
 			}
 			answered = answered || err.Detail != nil || err.broken && c.opts.secure()
+		}
+		if tooOld != nil && !answered {
+			return tooOld
 		}
 		patience := p.connectFor
 		if answered {

@@ -65,6 +65,9 @@ func wrap(op, addr string, err error) *Error {
 		explainTransport(e, addr, msg)
 	case e.Kind == graph.KindUnsupported:
 		e.Msg = addr + " is not a codegraph client port, or an older version: " + e.Msg
+		e.Reason = graph.ReasonNotEnabled
+		e.Remedy = "check the address; for a new feature, upgrade every node and run " +
+			"`cgctl upgrade finalize`"
 	}
 	return out
 }

@@ -43,6 +43,11 @@ type OpenOptions struct {
 	// for: the import costs what it changes, not what the repository has.
 	Edit   bool
 	Holder string // who holds the lock; default user@host pid
+	// Index says what PutSource stores for search. If all files have to be indexed again, an Edit or
+	// Partial import with Expect is refused with graph.ReasonChanged.
+	Index SearchIndexing
+
+	reindex bool // repeat the current revision
 }
 
 // Input names a revision of another repository that an import is resolved against. It is recorded
@@ -59,6 +64,8 @@ type Import struct {
 	lanes   []*lane
 	room    *semaphore.Weighted
 	written Written
+
+	indexing indexing
 
 	ctx    context.Context // ends with the caller's, or with the first failure
 	cancel context.CancelCauseFunc
@@ -94,6 +101,9 @@ func (c *Client) OpenImport(ctx context.Context, opts OpenOptions) (*Import, err
 	im.stop = context.AfterFunc(ctx, func() { im.Abort(context.Cause(ctx).Error()) })
 	im.ending.Unlock()
 	if im.lanes, err = newLanes(resp.GetShards()); err == nil {
+		err = im.planIndexing()
+	}
+	if err == nil {
 		im.base = newBase()
 		if !opts.Edit { // an edit has few batches, which find their way without
 			c.routes.refresh(im.ctx, true)
@@ -114,7 +124,7 @@ func openRequest(opts *OpenOptions) *ingestv1.OpenRequest {
 	}
 	req := &ingestv1.OpenRequest{Repo: opts.Repo, Revision: opts.Revision, Commits: opts.Commits,
 		Replace: opts.Replace, MakeCurrent: opts.MakeCurrent, Delete: opts.Delete,
-		Holder: opts.Holder, RequestId: uuid.NewString()}
+		Holder: opts.Holder, RequestId: uuid.NewString(), Reindex: opts.reindex}
 	if opts.Expect != nil {
 		expect := uint64(*opts.Expect)
 		req.ExpectTimestamp = &expect
@@ -242,7 +252,7 @@ func (im *Import) Commit(ctx context.Context, stats *ingestv1.Stats) (graph.Time
 		return 0, im.failed(graph.Errorf("Commit", graph.KindConflict, "the import has ended"))
 	}
 	req := &ingestv1.CommitRequest{ImportId: im.resp.GetImportId(), Attempt: im.resp.GetAttempt(),
-		Seals: seals, Stats: stats, PinLast: im.opts.PinLast}
+		Seals: seals, Stats: stats, PinLast: im.opts.PinLast, Search: im.indexing.coverage}
 	var resp *ingestv1.CommitResponse
 	err = im.client.do(ctx, im.client.writing("Commit"),
 		func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {

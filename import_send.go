@@ -76,19 +76,24 @@ func (im *Import) laneOf(slot graph.Slot) int {
 // Put takes everything that one owner says in this revision. What the base says already is not
 // sent. It waits while too much is on its way (C5).
 func (im *Import) Put(ctx context.Context, facts *graph.OwnerFacts) error {
+	rows, err := im.diff(facts)
+	if err != nil {
+		return err
+	}
+	return im.write(ctx, rows)
+}
+
+// diff returns the rows of an owner that differ from the base.
+func (im *Import) diff(facts *graph.OwnerFacts) ([]graph.Row, error) {
 	if facts.Repo != im.RepoID() {
-		return graph.Errorf("Put", graph.KindInvalid, "%s: facts of repository %d, not %d", facts.Path,
-			facts.Repo, im.RepoID())
+		return nil, graph.Errorf("Put", graph.KindInvalid, "%s: facts of repository %d, not %d",
+			facts.Path, facts.Repo, im.RepoID())
 	}
 	old, err := im.base.take(facts.Owner(), facts.Path)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	diff, err := changes(old, facts)
-	if err != nil {
-		return err
-	}
-	return im.write(ctx, diff)
+	return changes(old, facts)
 }
 
 func (im *Import) write(ctx context.Context, rows []graph.Row) error {

@@ -90,6 +90,14 @@ type trailed interface{ GetTrailer() *queryv1.Trailer }
 func read[Req proto.Message, Resp trailed](ctx context.Context, c *Client,
 	method func(queryv1.QueryServiceClient, context.Context, Req, ...grpc.CallOption) (Resp, error),
 	req Req) (Resp, error) {
+	return readFrom(ctx, c, queryv1.NewQueryServiceClient, method, req)
+}
+
+// readFrom is read for any service.
+func readFrom[Service any, Req proto.Message, Resp trailed](ctx context.Context, c *Client,
+	service func(grpc.ClientConnInterface) Service,
+	method func(Service, context.Context, Req, ...grpc.CallOption) (Resp, error),
+	req Req) (Resp, error) {
 	var resp Resp
 	req = withSession(c, req)
 	op := operation(req)
@@ -97,7 +105,7 @@ func read[Req proto.Message, Resp trailed](ctx context.Context, c *Client,
 		func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 			resp, err = hedged(ctx, c, hedge{op, conn},
 				func(ctx context.Context, conn grpc.ClientConnInterface) (Resp, error) {
-					return method(queryv1.NewQueryServiceClient(conn), ctx, req)
+					return method(service(conn), ctx, req)
 				})
 			return err
 		})

@@ -133,7 +133,10 @@ func (c *OpenImport) validate() error {
 		}
 	}
 	var revision error
-	if !c.Delete {
+	if c.Reindex && c.Delete {
+		revision = invalid("an import cannot both reindex and delete")
+	}
+	if !c.Delete && !c.Reindex {
 		revision = checkName("revision", c.Revision, maxName)
 	}
 	return firstError(revision, checkText("revision", c.Revision, maxName),
@@ -151,7 +154,7 @@ func (c *CommitImport) validate() error {
 		return invalid("%d untouched shards (limit %d)", len(c.Untouched), MaxShards)
 	}
 	return firstError(checkImport(c.Import, c.Attempt), checkMillis(c.NowMillis),
-		checkIndexes("seals", c.Seals))
+		checkIndexes("seals", c.Seals), c.Search.validate())
 }
 
 func (c *AbortImport) validate() error {

@@ -71,6 +71,9 @@ type OpenImport struct {
 	Delete      bool   `json:"delete,omitempty"` // the revision is the empty tree
 	Holder      string `json:"holder"`
 	RequestID   string `json:"request"`
+	// Reindex repeats the current revision, to change only its search documents. It needs
+	// VersionSearch.
+	Reindex bool `json:"reindex,omitempty"`
 	// Reopen is the attempt that the caller knows: the import is opened as the next one, which
 	// shuts out whoever still writes under it. Zero does not ask for that.
 	Reopen uint32 `json:"reopen,omitempty"`
@@ -97,6 +100,8 @@ type CommitImport struct {
 	// Untouched are the shards that the import sent nothing to. They need neither seal nor outcome.
 	Untouched []uint64 `json:"untouched,omitempty"`
 	Stats     Stats    `json:"stats"`
+	// Search is nil if files may lack search documents. It needs VersionSearch.
+	Search *SearchCoverage `json:"search,omitempty"`
 	// PinLast pins the revision and lets go of all but so many pinned ones of the repository; zero
 	// pins nothing.
 	PinLast   uint32          `json:"pin_last,omitempty"`
@@ -184,7 +189,7 @@ func newCommand(kind string) Command {
 		&CommitImport{}, &AbortImport{}, &Expire{}, &OutcomeDone{}, &ExtendWindow{}, &AddPin{},
 		&RemovePin{}, &AdvanceSafepoint{}, &StartOperator{}, &AdvanceOperator{},
 		&CancelOperator{}, &EnableTransactions{},
-		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}} {
+		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}, &SetModel{}} {
 		if c.Kind() == kind {
 			return c
 		}

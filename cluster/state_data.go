@@ -33,6 +33,7 @@ type data struct {
 	founded   int64
 	rf        int
 	version   Version // zero stands for VersionBase
+	embedding Embedding
 	shards    Map
 	time      timeline
 	lastRepo  graph.RepoID

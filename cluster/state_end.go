@@ -33,7 +33,7 @@ func (c *CommitImport) apply(d *data) (any, error) {
 	if im.Delete {
 		d.commitDeletion(im, at)
 	} else {
-		d.commitRevision(im, at, c.Stats)
+		d.commitRevision(im, at, c)
 	}
 	if c.PinLast > 0 && !im.Delete {
 		if err := d.pinRevision(im, at, c); err != nil {
@@ -75,13 +75,18 @@ func (d *data) checkSeals(c *CommitImport) error {
 	return nil
 }
 
-func (d *data) commitRevision(im *Import, at graph.Timestamp, stats Stats) {
+func (d *data) commitRevision(im *Import, at graph.Timestamp, c *CommitImport) {
 	r := *d.repos[im.Repo]
 	r.Importing = 0
-	r.Packages, r.Commits = im.Packages, im.Commits
+	rev := r.Current()
+	if !im.Reindex {
+		r.Packages, r.Commits = im.Packages, im.Commits
+		rev = Revision{Revision: im.Revision, Stats: c.Stats, Foreign: im.Foreign, Inputs: im.Inputs}
+	}
+	rev.Import, rev.Commit, rev.Search = im.ID, at, nil
+	c.recordCoverage(&r, &rev)
 	r.Count++
-	r.Revisions = append(slices.Clone(r.Revisions), Revision{Revision: im.Revision, Import: im.ID,
-		Commit: at, Stats: stats, Foreign: im.Foreign, Inputs: im.Inputs})
+	r.Revisions = append(slices.Clone(r.Revisions), rev)
 	r.forget(keptRevisions, d.time.pinnedAt())
 	d.setRepo(&r)
 	for _, p := range im.Packages {

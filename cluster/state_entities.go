@@ -50,6 +50,8 @@ type Revision struct {
 	// Foreign and Inputs are what it depends on besides its own files (rule 1.10).
 	Foreign []Claim `json:"foreign,omitempty"` // packages that it declares and others have claimed
 	Inputs  []Input `json:"inputs,omitempty"`  // sorted by name
+
+	Search *SearchCoverage `json:"search,omitempty"` // nil if files may lack search documents
 }
 
 // InputRef names a revision of another repository.
@@ -77,6 +79,7 @@ type Repository struct {
 	Horizon   graph.Timestamp `json:"horizon,omitempty"`   // commit of the last forgotten revision
 	Deleted   graph.Timestamp `json:"deleted,omitempty"`   // commit of its deletion
 	Importing graph.Timestamp `json:"importing,omitempty"` // its open import
+	NoSource  bool            `json:"no_source,omitempty"` // ingests store no source by default
 }
 
 // Current returns the last revision; the zero Revision if there is none.
@@ -113,6 +116,7 @@ type Import struct {
 	Inputs        []Input         `json:"inputs,omitempty"`
 	Base          graph.Timestamp `json:"base"`
 	Delete        bool            `json:"delete,omitempty"`
+	Reindex       bool            `json:"reindex,omitempty"`
 	Holder        string          `json:"holder"`
 	RequestID     string          `json:"request"`
 	OpenedMillis  int64           `json:"opened"`

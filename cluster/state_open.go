@@ -20,7 +20,7 @@ func (c *OpenImport) apply(d *data) (any, error) {
 	if exists && d.repos[id].Importing != 0 {
 		return c.again(d, d.openImport(d.repos[id].Importing))
 	}
-	if c.Delete && !exists {
+	if (c.Delete || c.Reindex) && !exists {
 		return nil, notFound("repository %q does not exist", c.RepoName)
 	}
 	if len(d.imports) >= maxImports {
@@ -157,13 +157,13 @@ func shareAny[T comparable](a, b []T) bool {
 func (c *OpenImport) start(d *data, repo *Repository) *Import {
 	im := &Import{
 		ID: c.At.ImportID(), Attempt: 1, Repo: repo.ID, RepoName: repo.Name,
-		Revision: c.Revision, Delete: c.Delete, Holder: c.Holder,
+		Revision: c.Revision, Delete: c.Delete, Reindex: c.Reindex, Holder: c.Holder,
 		RequestID: c.RequestID, OpenedMillis: c.NowMillis, RenewedMillis: c.NowMillis,
 	}
 	if repo.Count > 0 { // its own last commit may be older than what reads may ask for
 		im.Base = d.time.settled()
 	}
-	if c.Delete {
+	if c.Delete || c.Reindex {
 		return im
 	}
 	im.Packages, im.Commits = normalPackages(c.Packages), slices.Clone(c.Commits)

@@ -33,6 +33,20 @@ type Sink interface {
 	Put(ctx context.Context, f *graph.OwnerFacts) error
 }
 
+// SourceSink is a Sink that also wants the text of files. PutSource then replaces Put for the facts
+// that hold a file's definitions. It must not keep or change the text.
+type SourceSink interface {
+	PutSource(ctx context.Context, f *graph.OwnerFacts, text []byte) error
+}
+
+// put passes facts to a sink, with the file's text if there is one.
+func put(ctx context.Context, sink Sink, f *graph.OwnerFacts, text []byte) error {
+	if s, ok := sink.(SourceSink); ok && len(text) > 0 {
+		return s.PutSource(ctx, f, text)
+	}
+	return sink.Put(ctx, f)
+}
+
 // runner is one run.
 type runner struct {
 	project   *Project
@@ -340,11 +354,15 @@ func (r *runner) resolve(ctx context.Context, p *lang.Parser, i int) error {
 			return err
 		}
 	}
-	if err := r.sink.Put(ctx, facts); err != nil {
+	var indexText []byte
+	if index != nil && (s.skip != "" || r.project.Files[i].plain()) { // only the index reads it
+		data, indexText = nil, data
+	}
+	if err := put(ctx, r.sink, facts, data); err != nil {
 		return err
 	}
 	if index != nil {
-		if err := r.sink.Put(ctx, index); err != nil {
+		if err := put(ctx, r.sink, index, indexText); err != nil {
 			return err
 		}
 	}

@@ -279,5 +279,5 @@ func (m *Memory) resolve(ctx context.Context, e *edit, sink Editor) error {
 	m.live.count(m.files[e.at], -1)
 	m.live.count(e.next, 1)
 	m.files[e.at] = e.next
-	return sink.Put(ctx, facts)
+	return put(ctx, sink, facts, e.data)
 }

@@ -18,6 +18,8 @@ type metrics struct {
 	forwarded prometheus.Counter
 	audited   prometheus.Counter
 	drifted   prometheus.Counter
+
+	vectorSearch prometheus.Histogram
 }
 
 func newMetrics(n *Node) *metrics {
@@ -31,6 +33,9 @@ func newMetrics(n *Node) *metrics {
 		writes: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "codegraph_ingest_batch_seconds", Buckets: buckets,
 			Help: "Latency of ingest batches, from arrival to quorum acknowledgement."}),
+		vectorSearch: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "vector_search_duration_seconds", Buckets: buckets,
+			Help: "Time to rank candidates on all shards, for searches that use vectors."}),
 		written: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "codegraph_ingest_batch_bytes_total", Help: "Bytes of acknowledged batches."}),
 		forwarded: prometheus.NewCounter(prometheus.CounterOpts{
@@ -43,7 +48,7 @@ func newMetrics(n *Node) *metrics {
 			Name: "codegraph_drifted_files_total",
 			Help: "Audited files that differed from the stored graph."}),
 	}
-	m.registry.MustRegister(m.requests, m.writes, m.written, m.forwarded,
+	m.registry.MustRegister(m.requests, m.writes, m.written, m.forwarded, m.vectorSearch,
 		m.audited, m.drifted, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &nodeCollector{n},
 		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
@@ -115,6 +120,12 @@ var (
 		"Replacements of corrupt replicas started by this node as meta leader.")
 	figRestarts = counter("codegraph_group_restarts_total",
 		"In-process restarts of a stuck Raft group.", "shard")
+	figVersion    = gauge("codegraph_cluster_version", "Cluster version, as this node knows it.")
+	figIndexBytes = gauge("codegraph_search_index_bytes", "Memory held by the search index.")
+	figIndexLoads = counter("codegraph_search_index_loads_total",
+		"Times that a shard's search index was built or brought up to date.")
+	figIndexEvictions = counter("codegraph_search_index_evictions_total",
+		"Shard indexes dropped to stay within search-cache-size.")
 )
 
 // Describe implements prometheus.Collector.
@@ -142,6 +153,11 @@ func (c *nodeCollector) Collect(ch chan<- prometheus.Metric) {
 	send(figCorrupt, float64(len(n.groups.Corrupt())))
 	started, _ := n.meta.operators.Repairs()
 	send(figRepairs, float64(started))
+	send(figVersion, float64(n.clusterVersion()))
+	index := n.index.Metrics()
+	send(figIndexBytes, float64(index.Bytes))
+	send(figIndexLoads, float64(index.Loads))
+	send(figIndexEvictions, float64(index.Evictions))
 	c.collectReplicas(send)
 	c.collectIntegrity(send)
 }

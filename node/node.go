@@ -17,6 +17,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/closed"
 	"github.com/codegraphdb/codegraph/node/datadir"
+	"github.com/codegraphdb/codegraph/node/embedding"
 	"github.com/codegraphdb/codegraph/node/group"
 	"github.com/codegraphdb/codegraph/node/host"
 	"github.com/codegraphdb/codegraph/node/integrity"
@@ -30,6 +31,8 @@ import (
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/raftlog"
 	"github.com/codegraphdb/codegraph/shard"
+	"github.com/codegraphdb/codegraph/shard/index"
+	"github.com/codegraphdb/codegraph/vector"
 )
 
 // Options configure a node.
@@ -53,6 +56,8 @@ type Node struct {
 	founding *founding
 	metrics  *metrics
 	servers  servers
+	index    *index.Cache
+	models   *embedding.Registry
 
 	draining atomic.Bool
 	current  atomic.Bool // knows what the cluster had committed when this node started
@@ -85,7 +90,7 @@ type servers struct {
 // Start opens the data directory, binds the ports and begins to serve. It returns before the node
 // is part of a cluster: Problems tells what it waits for.
 func Start(opts Options) (*Node, error) {
-	if err := opts.Validate(); err != nil {
+	if err := cmp.Or(opts.Validate(), vector.CheckTier()); err != nil {
 		return nil, err
 	}
 	n := &Node{opts: opts, logger: opts.Logger, fatalErr: make(chan error, 1)}
@@ -102,7 +107,7 @@ func Start(opts Options) (*Node, error) {
 	n.tasks.Go(func() { n.runHealth(ctx) })
 	n.logger.Info("node started", "node", n.id(), "client", n.servers.clientL.Addr().String(),
 		"peer", n.servers.peerL.Addr().String(), "ops", n.servers.opsL.Addr().String(),
-		"tls", opts.Secure())
+		"tls", opts.Secure(), "simd", vector.Tier())
 	if !opts.Secure() {
 		n.logger.Warn("no certificates: ports are plain text", "insecure", opts.Insecure)
 	}
@@ -157,6 +162,7 @@ func (n *Node) open() (err error) {
 	n.servers.txns = txns.Start(forTxns{n}, n.logger)
 	n.openViews()
 	n.openShape()
+	n.openSearch()
 	n.openIntegrity()
 	n.openQueries()
 	if n.founding, err = newFounding(n); err != nil {
@@ -306,6 +312,7 @@ func (n *Node) run(ctx context.Context) {
 		snap := n.meta.state.Snapshot()
 		n.founding.recordVersion(snap.Version())
 		n.groups.Reconcile(snap)
+		n.index.Retain(func(id uint64) bool { return n.groups.Get(id) != nil })
 		select {
 		case <-ctx.Done():
 			return
@@ -376,6 +383,9 @@ func (n *Node) release() error {
 	}
 	if n.servers.txns != nil {
 		n.servers.txns.Stop()
+	}
+	if n.index != nil {
+		n.index.Close()
 	}
 	if n.groups != nil {
 		errs = append(errs, n.groups.Close())

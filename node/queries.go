@@ -37,13 +37,17 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 	src.priority = o.GetPriority()
 	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable}
 	for _, r := range view.Revisions {
-		snap.Revisions = append(snap.Revisions, query.Revision{Repo: r.Repo, Name: r.Name,
+		rev := query.Revision{Repo: r.Repo, Name: r.Name,
 			Revision: r.Revision.Revision, Timestamp: r.Commit, Files: r.Stats.Files,
 			Skipped: r.Stats.SkippedFiles, Partial: r.Stats.PartialFiles,
-			Unresolved: r.Stats.Unresolved})
+			Unresolved: r.Stats.Unresolved}
+		if r.Search != nil {
+			rev.Indexed, rev.Models = true, r.Search.Models
+		}
+		snap.Revisions = append(snap.Revisions, rev)
 	}
 	return &queries.Reading{Source: f.node.servers.shape.Over(src, view), Snapshot: snap,
-		Cost: src.cost, Close: src.close,
+		Index: &searchBackend{src: src}, Cost: src.cost, Close: src.close,
 		Late: func() []*queryv1.LateShard { return f.node.late(view.Late) }}, nil
 }
 

@@ -246,7 +246,7 @@ func (n *Node) writeShardHere(ctx context.Context, req *peerv1.WriteShardRequest
 	if err := n.knows(ctx, op, req.GetShardId(), req.GetEpoch()); err != nil {
 		return 0, err
 	}
-	encode, err := shardCommand(req)
+	encode, err := n.shardCommand(ctx, req)
 	if err != nil {
 		return 0, err
 	}
@@ -265,15 +265,21 @@ func (n *Node) writeShardHere(ctx context.Context, req *peerv1.WriteShardRequest
 	return res.Index, nil
 }
 
-func shardCommand(req *peerv1.WriteShardRequest) (func(term, epoch uint64) []byte, error) {
+func (n *Node) shardCommand(ctx context.Context, req *peerv1.WriteShardRequest) (
+	func(term, epoch uint64) []byte, error) {
 	const op = "node.writeShard"
 	body := req.GetBody()
 	switch req.GetCommand() {
 	case peerv1.ShardCommand_SHARD_COMMAND_BATCH:
-		if _, err := graph.DecodeBatch(body); err != nil {
+		b, err := graph.DecodeBatch(body)
+		if err != nil {
 			return nil, graph.Errorf(op, graph.KindInvalid, "shard %d: %w", req.GetShardId(), err)
 		}
-		return func(term, epoch uint64) []byte { return shard.EncodeWrite(term, epoch, body) }, nil
+		encode := shard.EncodeWrite
+		if shard.HasDocuments(b) {
+			encode, err = shard.EncodeDocumentWrite, n.requireSearch(ctx)
+		}
+		return func(term, epoch uint64) []byte { return encode(term, epoch, body) }, err
 	case peerv1.ShardCommand_SHARD_COMMAND_OUTCOME:
 		if len(body) != 16 {
 			break

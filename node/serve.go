@@ -49,6 +49,9 @@ func (n *Node) serve() {
 	queryv1.RegisterConversationServiceServer(n.servers.client, &queries.Conversations{
 		Queries: n.servers.queries, Vertices: &vertexServer{node: n}, Around: n.around})
 	ingestv1.RegisterIngestServiceServer(n.servers.client, newIngestServer(n))
+	ingestv1.RegisterEmbeddingServiceServer(n.servers.client, &embeddingServer{node: n})
+	queryv1.RegisterSearchServiceServer(n.servers.client,
+		&queries.SearchServer{Queries: n.servers.queries})
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
@@ -67,6 +70,7 @@ func (n *Node) serve() {
 	peerv1.RegisterPeerServiceServer(n.servers.peer, &peerServer{node: n})
 	peerv1.RegisterReplicaServiceServer(n.servers.peer, &replicaServer{node: n})
 	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.servers.queries})
+	peerv1.RegisterModelServiceServer(n.servers.peer, &embeddingServer{node: n})
 	n.serveIntegrity()
 	n.trans.Register(n.servers.peer)
 

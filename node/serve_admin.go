@@ -113,6 +113,7 @@ func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest
 				out.Leaders++
 			}
 		}
+		out.Simd = answers[node.ID].resp.GetSimd()
 		out.DiskFreeBytes = answers[node.ID].resp.GetDiskFreeBytes()
 		resp.Nodes = append(resp.Nodes, out)
 	}

@@ -45,6 +45,11 @@ func (s *ingestServer) Open(ctx context.Context, req *ingestv1.OpenRequest) (
 		Commits: req.GetCommits(), Replace: req.GetReplace(), MakeCurrent: req.GetMakeCurrent(),
 		Delete: req.GetDelete(), Holder: req.GetHolder(), RequestID: req.GetRequestId(),
 		NowMillis: nowMillis()}
+	if cmd.Reindex = req.GetReindex(); cmd.Reindex {
+		if err := s.node.requireSearch(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if req.ExpectTimestamp != nil {
 		expect := graph.Timestamp(req.GetExpectTimestamp())
 		cmd.Expect = &expect
@@ -67,7 +72,7 @@ func (s *ingestServer) Open(ctx context.Context, req *ingestv1.OpenRequest) (
 	}
 	resp := &ingestv1.OpenResponse{ImportId: uint64(res.Import), Attempt: res.Attempt,
 		RepoId: uint64(res.Repo), LeaseMillis: uint32(res.LeaseMillis),
-		BaseTimestamp: uint64(res.Base)}
+		BaseTimestamp: uint64(res.Base), Search: searchSettings(s.node.meta.state.Snapshot(), res.Repo)}
 	for _, p := range res.Foreign {
 		resp.Foreign = append(resp.Foreign, &ingestv1.Package{Manager: p.Manager, Name: p.Name})
 	}
@@ -176,6 +181,12 @@ func (s *ingestServer) Commit(ctx context.Context, req *ingestv1.CommitRequest) 
 			Files: st.GetFiles(), SkippedFiles: st.GetSkippedFiles(),
 			PartialFiles: st.GetPartialFiles(), Lines: st.GetLines(),
 			Vertices: st.GetVertices(), Edges: st.GetEdges(), Unresolved: st.GetUnresolved()}}
+	if c := req.GetSearch(); c != nil {
+		if err := s.node.requireSearch(ctx); err != nil {
+			return nil, err
+		}
+		cmd.Search = &cluster.SearchCoverage{Models: c.GetModelIds(), NoSource: c.GetNoSource()}
+	}
 	for _, seal := range req.GetSeals() {
 		cmd.Seal(seal.GetShardId(), seal.GetLogIndex())
 	}

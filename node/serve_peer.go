@@ -6,6 +6,7 @@ import (
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/group"
+	"github.com/codegraphdb/codegraph/vector"
 )
 
 // peerServer serves the other nodes of the cluster.
@@ -82,7 +83,7 @@ func (s *peerServer) Found(_ context.Context, req *peerv1.FoundRequest) (
 func (n *Node) replicaStatus(_ context.Context, req *peerv1.ReplicaStatusRequest) (
 	*peerv1.ReplicaStatusResponse, error) {
 	resp := &peerv1.ReplicaStatusResponse{NodeId: n.id(), DiskFreeBytes: n.disk.Free(),
-		Version: n.opts.Version, MaxClusterVersion: uint32(n.supportedVersion())}
+		Version: n.opts.Version, MaxClusterVersion: uint32(n.supportedVersion()), Simd: vector.Tier()}
 	open, _ := n.groups.List()
 	for _, r := range open {
 		resp.Replicas = append(resp.Replicas, replicaState(r, req.GetDigests()))

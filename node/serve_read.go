@@ -19,6 +19,9 @@ func (s *peerServer) Read(ctx context.Context, req *peerv1.ReadRequest) (
 		return nil, err
 	}
 	defer r.close()
+	if req.GetSearch() != nil {
+		return s.node.serveSearch(ctx, r.rows, req)
+	}
 	resp, err := reads.Answer(ctx, r.rows, r.source, req)
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
+	"github.com/codegraphdb/codegraph/query/search"
 )
 
 // Cluster is what answering takes from the node.
@@ -39,6 +40,7 @@ type Cluster interface {
 type Reading struct {
 	Source   query.Source
 	Snapshot *query.Snapshot
+	Index    search.Backend
 	// Cost returns how many shards were read, and how many of them on other nodes.
 	Cost func() (shards, remote uint32)
 	// Late lists the shards that the view did not wait for.
@@ -135,7 +137,7 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 		limits.Deadline = min(left-min(left/10, sayWithin), DefaultDeadline)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
-		Procedures: q.server.procedure, Plans: q.server.plans,
+		Procedures: q.server.procedure, Plans: q.server.plans, Index: q.reading.Index,
 		Statistics: q.server.Cluster.Statistics()}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/shardsearch"
 )
 
 // Reader reads one shard at one view. A shard.View is one; Remote asks another node.
@@ -185,6 +186,18 @@ func (r *Remote) Owners(ctx context.Context, repo graph.RepoID, cursor []byte, l
 	}
 	rows, err := decodeRows(resp.GetData())
 	return rows, resp.GetCursor(), err
+}
+
+// Search sends a request to the shard's search index.
+func (r *Remote) Search(ctx context.Context, s *shardsearch.Request) (*shardsearch.Response,
+	error) {
+	req := r.request()
+	req.What = &peerv1.ReadRequest_Search{Search: s.Encode()}
+	resp, err := r.read(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return shardsearch.DecodeResponse(resp.GetData())
 }
 
 func decodeVertices(b []byte) ([]graph.Vertex, error) {

@@ -24,6 +24,7 @@ type Options struct {
 	Upkeep
 	Certificates
 	Labour
+	Search
 	CacheSize    int64
 	MemoryLimit  int64
 	TopologySize int64 // zero: a quarter of MemoryLimit
@@ -64,6 +65,19 @@ type Upkeep struct {
 type Labour struct {
 	Workers      int   // -1: one, if the program for it lies beside this one
 	WorkerMemory int64 // of each
+}
+
+// Search configures the search index and the embedding models.
+type Search struct {
+	SearchCacheSize     int64 // zero: a quarter of MemoryLimit
+	EmbeddingModels     []string
+	EmbeddingAPIKeyFile string
+}
+
+// LocalClientsOnly reports whether the client port is bound to loopback.
+func (o *Options) LocalClientsOnly() bool {
+	host, _, err := net.SplitHostPort(o.ListenClient)
+	return err == nil && loopback(host)
 }
 
 // Place is where a node lives.

@@ -71,6 +71,13 @@ var All = []Setting{
 	{"topology-size", "0",
 		"size of the topology cache used by multi-hop traversals; 0 means a quarter of memory-limit",
 		func(o *Options, v string) (err error) { o.TopologySize, err = units.ParseSize(v); return }},
+	{"search-cache-size", "0", "memory for the text and vector index; 0 is a quarter of memory-limit",
+		func(o *Options, v string) (err error) { o.SearchCacheSize, err = units.ParseSize(v); return }},
+	{"embedding-models", "", "comma-separated embedding models that this node may load besides the " +
+		"built-in one; if empty, any model when listen-client is a loopback address, else none",
+		func(o *Options, v string) error { o.EmbeddingModels = splitList(v); return nil }},
+	{"embedding-api-key-file", "", "file with the API key for the endpoints in embedding-models",
+		str(func(o *Options) *string { return &o.EmbeddingAPIKeyFile })},
 	{"slow-query", "1s", "log queries slower than this, with their plans; 0 disables the log",
 		func(o *Options, v string) (err error) { o.SlowQuery, err = units.ParseDuration(v); return }},
 	{"workers", "-1", "number of ingest worker processes; -1 means one if cgctl is in the same " +

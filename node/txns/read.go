@@ -46,6 +46,9 @@ func (l *Local) Strong(ctx context.Context, shard uint64, view graph.View, term 
 // Term returns the term in which the leader was confirmed.
 func (r *Reader) Term() uint64 { return r.ld.term }
 
+// Shard returns the replica that the reader reads.
+func (r *Reader) Shard() *shard.Shard { return r.ld.rep.State() }
+
 // open waits for the writes under way and for the locks that may hide something, then opens a view.
 func (r *Reader) open(ctx context.Context, keys []txn.Range,
 	locks func(*shard.View) ([]graph.Lock, error)) (*shard.View, error) {

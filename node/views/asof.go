@@ -112,7 +112,7 @@ func revisionAt(s *cluster.Snapshot, repo, commit string) (graph.Timestamp, erro
 	}
 	var found []named
 	for _, r := range repos {
-		found = append(found, revisionsOf(r, commit)...)
+		found = append(found, revisionsOf(s, r, commit)...)
 	}
 	found = prefer(found, func(n named) bool { return n.rev.Revision == commit })
 	found = prefer(found, func(n named) bool { return !strings.Contains(n.rev.Revision, changed) })
@@ -160,14 +160,19 @@ func seenAt(s *cluster.Snapshot, n named) graph.Timestamp {
 	return 0
 }
 
-// revisionsOf returns the revisions that a name may mean; of one that was taken in twice, the last.
-func revisionsOf(r *cluster.Repository, commit string) []named {
+// revisionsOf returns the revisions that a name may mean; of one that was taken in twice, the last
+// that can still be read.
+func revisionsOf(s *cluster.Snapshot, r *cluster.Repository, commit string) []named {
 	var out []named
 	for i := len(r.Revisions) - 1; i >= 0; i-- {
 		rev := &r.Revisions[i]
 		same := func(n named) bool { return n.rev.Revision == rev.Revision }
-		if means(commit, rev.Revision) && !slices.ContainsFunc(out, same) {
+		switch later := slices.IndexFunc(out, same); {
+		case !means(commit, rev.Revision):
+		case later < 0:
 			out = append(out, named{r, rev})
+		case seenAt(s, out[later]) == 0:
+			out[later].rev = rev
 		}
 	}
 	return out

@@ -314,6 +314,8 @@ type Node struct {
 	Locality      string                 `protobuf:"bytes,10,opt,name=locality,proto3" json:"locality,omitempty"`
 	OpsAddress    string                 `protobuf:"bytes,11,opt,name=ops_address,json=opsAddress,proto3" json:"ops_address,omitempty"`
 	DiskFreeBytes uint64                 `protobuf:"varint,12,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	// Instruction set of the vector kernels: avx512, avx2, neon or go. Empty if unknown.
+	Simd          string `protobuf:"bytes,13,opt,name=simd,proto3" json:"simd,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -430,6 +432,13 @@ func (x *Node) GetDiskFreeBytes() uint64 {
 		return x.DiskFreeBytes
 	}
 	return 0
+}
+
+func (x *Node) GetSimd() string {
+	if x != nil {
+		return x.Simd
+	}
+	return ""
 }
 
 // ListNodesResponse lists nodes, sorted by id.
@@ -2005,7 +2014,7 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\ttimestamp\x18\v \x01(\x04R\ttimestamp\x12\x14\n" +
 	"\x05ready\x18\f \x01(\bR\x05ready\x12\x1a\n" +
 	"\bproblems\x18\r \x03(\tR\bproblems\"\x12\n" +
-	"\x10ListNodesRequest\"\xeb\x02\n" +
+	"\x10ListNodesRequest\"\xff\x02\n" +
 	"\x04Node\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -2022,7 +2031,8 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	" \x01(\tR\blocality\x12\x1f\n" +
 	"\vops_address\x18\v \x01(\tR\n" +
 	"opsAddress\x12&\n" +
-	"\x0fdisk_free_bytes\x18\f \x01(\x04R\rdiskFreeBytes\"C\n" +
+	"\x0fdisk_free_bytes\x18\f \x01(\x04R\rdiskFreeBytes\x12\x12\n" +
+	"\x04simd\x18\r \x01(\tR\x04simd\"C\n" +
 	"\x11ListNodesResponse\x12.\n" +
 	"\x05nodes\x18\x01 \x03(\v2\x18.codegraph.admin.v1.NodeR\x05nodes\"-\n" +
 	"\x11ListShardsRequest\x12\x18\n" +

@@ -101,8 +101,10 @@ type OpenRequest struct {
 	MakeCurrent bool `protobuf:"varint,10,opt,name=make_current,json=makeCurrent,proto3" json:"make_current,omitempty"`
 	// Open only if the repository's last commit has this timestamp; zero means that it has none.
 	ExpectTimestamp *uint64 `protobuf:"varint,11,opt,name=expect_timestamp,json=expectTimestamp,proto3,oneof" json:"expect_timestamp,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Repeat the current revision, to change only its search documents. Leave revision empty.
+	Reindex       bool `protobuf:"varint,12,opt,name=reindex,proto3" json:"reindex,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OpenRequest) Reset() {
@@ -210,6 +212,13 @@ func (x *OpenRequest) GetExpectTimestamp() uint64 {
 		return *x.ExpectTimestamp
 	}
 	return 0
+}
+
+func (x *OpenRequest) GetReindex() bool {
+	if x != nil {
+		return x.Reindex
+	}
+	return false
 }
 
 // Input names a revision of another repository.
@@ -518,6 +527,8 @@ type OpenResponse struct {
 	LeaseMillis uint32 `protobuf:"varint,6,opt,name=lease_millis,json=leaseMillis,proto3" json:"lease_millis,omitempty"`
 	// A timestamp at which the repository's last revision can be read; zero if there is none.
 	BaseTimestamp uint64 `protobuf:"varint,7,opt,name=base_timestamp,json=baseTimestamp,proto3" json:"base_timestamp,omitempty"`
+	// Unset below cluster version 2: the import must then write no search documents.
+	Search        *SearchSettings `protobuf:"bytes,8,opt,name=search,proto3" json:"search,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -601,6 +612,193 @@ func (x *OpenResponse) GetBaseTimestamp() uint64 {
 	return 0
 }
 
+func (x *OpenResponse) GetSearch() *SearchSettings {
+	if x != nil {
+		return x.Search
+	}
+	return nil
+}
+
+// Model is an embedding model.
+type Model struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Stored with its vectors.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Where nodes load it from.
+	Spec          string `protobuf:"bytes,2,opt,name=spec,proto3" json:"spec,omitempty"`
+	Dimensions    uint32 `protobuf:"varint,3,opt,name=dimensions,proto3" json:"dimensions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Model) Reset() {
+	*x = Model{}
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Model) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Model) ProtoMessage() {}
+
+func (x *Model) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Model.ProtoReflect.Descriptor instead.
+func (*Model) Descriptor() ([]byte, []int) {
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Model) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Model) GetSpec() string {
+	if x != nil {
+		return x.Spec
+	}
+	return ""
+}
+
+func (x *Model) GetDimensions() uint32 {
+	if x != nil {
+		return x.Dimensions
+	}
+	return 0
+}
+
+// SearchSettings tell an import which search documents to write.
+type SearchSettings struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Every document needs vectors of each.
+	Models []*Model `protobuf:"bytes,1,rep,name=models,proto3" json:"models,omitempty"`
+	// The repository has opted out of storing source.
+	NoSource bool `protobuf:"varint,2,opt,name=no_source,json=noSource,proto3" json:"no_source,omitempty"`
+	// Of the current revision; unset if files may lack documents.
+	Stored        *SearchCoverage `protobuf:"bytes,3,opt,name=stored,proto3" json:"stored,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchSettings) Reset() {
+	*x = SearchSettings{}
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchSettings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchSettings) ProtoMessage() {}
+
+func (x *SearchSettings) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchSettings.ProtoReflect.Descriptor instead.
+func (*SearchSettings) Descriptor() ([]byte, []int) {
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *SearchSettings) GetModels() []*Model {
+	if x != nil {
+		return x.Models
+	}
+	return nil
+}
+
+func (x *SearchSettings) GetNoSource() bool {
+	if x != nil {
+		return x.NoSource
+	}
+	return false
+}
+
+func (x *SearchSettings) GetStored() *SearchCoverage {
+	if x != nil {
+		return x.Stored
+	}
+	return nil
+}
+
+// SearchCoverage says what the search document of every file of a revision holds.
+type SearchCoverage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ModelIds      []string               `protobuf:"bytes,1,rep,name=model_ids,json=modelIds,proto3" json:"model_ids,omitempty"`
+	NoSource      bool                   `protobuf:"varint,2,opt,name=no_source,json=noSource,proto3" json:"no_source,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchCoverage) Reset() {
+	*x = SearchCoverage{}
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchCoverage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchCoverage) ProtoMessage() {}
+
+func (x *SearchCoverage) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchCoverage.ProtoReflect.Descriptor instead.
+func (*SearchCoverage) Descriptor() ([]byte, []int) {
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SearchCoverage) GetModelIds() []string {
+	if x != nil {
+		return x.ModelIds
+	}
+	return nil
+}
+
+func (x *SearchCoverage) GetNoSource() bool {
+	if x != nil {
+		return x.NoSource
+	}
+	return false
+}
+
 // RenewRequest keeps a lock.
 type RenewRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -612,7 +810,7 @@ type RenewRequest struct {
 
 func (x *RenewRequest) Reset() {
 	*x = RenewRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[8]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -624,7 +822,7 @@ func (x *RenewRequest) String() string {
 func (*RenewRequest) ProtoMessage() {}
 
 func (x *RenewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[8]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -637,7 +835,7 @@ func (x *RenewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewRequest.ProtoReflect.Descriptor instead.
 func (*RenewRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{8}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RenewRequest) GetImportId() uint64 {
@@ -663,7 +861,7 @@ type RenewResponse struct {
 
 func (x *RenewResponse) Reset() {
 	*x = RenewResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[9]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -675,7 +873,7 @@ func (x *RenewResponse) String() string {
 func (*RenewResponse) ProtoMessage() {}
 
 func (x *RenewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[9]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -688,7 +886,7 @@ func (x *RenewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewResponse.ProtoReflect.Descriptor instead.
 func (*RenewResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{9}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{12}
 }
 
 // BaseRequest asks for the owners of a repository.
@@ -704,7 +902,7 @@ type BaseRequest struct {
 
 func (x *BaseRequest) Reset() {
 	*x = BaseRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[10]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -716,7 +914,7 @@ func (x *BaseRequest) String() string {
 func (*BaseRequest) ProtoMessage() {}
 
 func (x *BaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[10]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -729,7 +927,7 @@ func (x *BaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BaseRequest.ProtoReflect.Descriptor instead.
 func (*BaseRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{10}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *BaseRequest) GetRepoId() uint64 {
@@ -764,7 +962,7 @@ type Owner struct {
 
 func (x *Owner) Reset() {
 	*x = Owner{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[11]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -776,7 +974,7 @@ func (x *Owner) String() string {
 func (*Owner) ProtoMessage() {}
 
 func (x *Owner) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[11]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -789,7 +987,7 @@ func (x *Owner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Owner.ProtoReflect.Descriptor instead.
 func (*Owner) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{11}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Owner) GetId() uint64 {
@@ -817,7 +1015,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[12]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -829,7 +1027,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[12]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -842,7 +1040,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{12}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Row) GetKey() []byte {
@@ -869,7 +1067,7 @@ type BaseResponse struct {
 
 func (x *BaseResponse) Reset() {
 	*x = BaseResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[13]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -881,7 +1079,7 @@ func (x *BaseResponse) String() string {
 func (*BaseResponse) ProtoMessage() {}
 
 func (x *BaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[13]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -894,7 +1092,7 @@ func (x *BaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BaseResponse.ProtoReflect.Descriptor instead.
 func (*BaseResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{13}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *BaseResponse) GetRows() []*Row {
@@ -920,7 +1118,7 @@ type WriteRequest struct {
 
 func (x *WriteRequest) Reset() {
 	*x = WriteRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[14]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -932,7 +1130,7 @@ func (x *WriteRequest) String() string {
 func (*WriteRequest) ProtoMessage() {}
 
 func (x *WriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[14]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -945,7 +1143,7 @@ func (x *WriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteRequest.ProtoReflect.Descriptor instead.
 func (*WriteRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{14}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WriteRequest) GetShardId() uint64 {
@@ -987,7 +1185,7 @@ type WriteResponse struct {
 
 func (x *WriteResponse) Reset() {
 	*x = WriteResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[15]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -999,7 +1197,7 @@ func (x *WriteResponse) String() string {
 func (*WriteResponse) ProtoMessage() {}
 
 func (x *WriteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[15]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1012,7 +1210,7 @@ func (x *WriteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteResponse.ProtoReflect.Descriptor instead.
 func (*WriteResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{15}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WriteResponse) GetLogIndex() uint64 {
@@ -1033,7 +1231,7 @@ type Seal struct {
 
 func (x *Seal) Reset() {
 	*x = Seal{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[16]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1045,7 +1243,7 @@ func (x *Seal) String() string {
 func (*Seal) ProtoMessage() {}
 
 func (x *Seal) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[16]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1058,7 +1256,7 @@ func (x *Seal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seal.ProtoReflect.Descriptor instead.
 func (*Seal) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{16}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Seal) GetShardId() uint64 {
@@ -1091,7 +1289,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[17]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1301,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[17]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1314,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{17}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Stats) GetFiles() uint64 {
@@ -1177,14 +1375,16 @@ type CommitRequest struct {
 	Stats    *Stats                 `protobuf:"bytes,4,opt,name=stats,proto3" json:"stats,omitempty"`
 	// Pin the revision, so that it stays readable however old it gets, and let go of all but so many
 	// pinned revisions of the repository. Zero pins nothing.
-	PinLast       uint32 `protobuf:"varint,5,opt,name=pin_last,json=pinLast,proto3" json:"pin_last,omitempty"`
+	PinLast uint32 `protobuf:"varint,5,opt,name=pin_last,json=pinLast,proto3" json:"pin_last,omitempty"`
+	// Unset if files may lack search documents.
+	Search        *SearchCoverage `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CommitRequest) Reset() {
 	*x = CommitRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[18]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1196,7 +1396,7 @@ func (x *CommitRequest) String() string {
 func (*CommitRequest) ProtoMessage() {}
 
 func (x *CommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[18]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1209,7 +1409,7 @@ func (x *CommitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitRequest.ProtoReflect.Descriptor instead.
 func (*CommitRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{18}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CommitRequest) GetImportId() uint64 {
@@ -1247,6 +1447,13 @@ func (x *CommitRequest) GetPinLast() uint32 {
 	return 0
 }
 
+func (x *CommitRequest) GetSearch() *SearchCoverage {
+	if x != nil {
+		return x.Search
+	}
+	return nil
+}
+
 // CommitResponse is the revision's place in time.
 type CommitResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1258,7 +1465,7 @@ type CommitResponse struct {
 
 func (x *CommitResponse) Reset() {
 	*x = CommitResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[19]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1270,7 +1477,7 @@ func (x *CommitResponse) String() string {
 func (*CommitResponse) ProtoMessage() {}
 
 func (x *CommitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[19]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1283,7 +1490,7 @@ func (x *CommitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitResponse.ProtoReflect.Descriptor instead.
 func (*CommitResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{19}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *CommitResponse) GetTimestamp() uint64 {
@@ -1312,7 +1519,7 @@ type AbortRequest struct {
 
 func (x *AbortRequest) Reset() {
 	*x = AbortRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[20]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1324,7 +1531,7 @@ func (x *AbortRequest) String() string {
 func (*AbortRequest) ProtoMessage() {}
 
 func (x *AbortRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[20]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1337,7 +1544,7 @@ func (x *AbortRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortRequest.ProtoReflect.Descriptor instead.
 func (*AbortRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{20}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AbortRequest) GetImportId() uint64 {
@@ -1370,7 +1577,7 @@ type AbortResponse struct {
 
 func (x *AbortResponse) Reset() {
 	*x = AbortResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[21]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1382,7 +1589,7 @@ func (x *AbortResponse) String() string {
 func (*AbortResponse) ProtoMessage() {}
 
 func (x *AbortResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[21]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1395,7 +1602,7 @@ func (x *AbortResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbortResponse.ProtoReflect.Descriptor instead.
 func (*AbortResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{21}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{24}
 }
 
 // AuditedRequest says how many files were derived again, and how many of them say something else
@@ -1411,7 +1618,7 @@ type AuditedRequest struct {
 
 func (x *AuditedRequest) Reset() {
 	*x = AuditedRequest{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[22]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1423,7 +1630,7 @@ func (x *AuditedRequest) String() string {
 func (*AuditedRequest) ProtoMessage() {}
 
 func (x *AuditedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[22]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1436,7 +1643,7 @@ func (x *AuditedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedRequest.ProtoReflect.Descriptor instead.
 func (*AuditedRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{22}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AuditedRequest) GetRepo() string {
@@ -1469,7 +1676,7 @@ type AuditedResponse struct {
 
 func (x *AuditedResponse) Reset() {
 	*x = AuditedResponse{}
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[23]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1481,7 +1688,7 @@ func (x *AuditedResponse) String() string {
 func (*AuditedResponse) ProtoMessage() {}
 
 func (x *AuditedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[23]
+	mi := &file_codegraph_ingest_v1_ingest_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1701,7 @@ func (x *AuditedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedResponse.ProtoReflect.Descriptor instead.
 func (*AuditedResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{23}
+	return file_codegraph_ingest_v1_ingest_proto_rawDescGZIP(), []int{26}
 }
 
 var File_codegraph_ingest_v1_ingest_proto protoreflect.FileDescriptor
@@ -1504,7 +1711,7 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	" codegraph/ingest/v1/ingest.proto\x12\x13codegraph.ingest.v1\"7\n" +
 	"\aPackage\x12\x18\n" +
 	"\amanager\x18\x01 \x01(\tR\amanager\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\x96\x03\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xb0\x03\n" +
 	"\vOpenRequest\x12\x12\n" +
 	"\x04repo\x18\x01 \x01(\tR\x04repo\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\tR\brevision\x128\n" +
@@ -1518,7 +1725,8 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\x06inputs\x18\t \x03(\v2\x1a.codegraph.ingest.v1.InputR\x06inputs\x12!\n" +
 	"\fmake_current\x18\n" +
 	" \x01(\bR\vmakeCurrent\x12.\n" +
-	"\x10expect_timestamp\x18\v \x01(\x04H\x00R\x0fexpectTimestamp\x88\x01\x01B\x13\n" +
+	"\x10expect_timestamp\x18\v \x01(\x04H\x00R\x0fexpectTimestamp\x88\x01\x01\x12\x18\n" +
+	"\areindex\x18\f \x01(\bR\areindexB\x13\n" +
 	"\x11_expect_timestamp\"7\n" +
 	"\x05Input\x12\x12\n" +
 	"\x04repo\x18\x01 \x01(\tR\x04repo\x12\x1a\n" +
@@ -1538,7 +1746,7 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\vMapResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x122\n" +
 	"\x06shards\x18\x02 \x03(\v2\x1a.codegraph.ingest.v1.ShardR\x06shards\x12/\n" +
-	"\x05nodes\x18\x03 \x03(\v2\x19.codegraph.ingest.v1.NodeR\x05nodes\"\x94\x02\n" +
+	"\x05nodes\x18\x03 \x03(\v2\x19.codegraph.ingest.v1.NodeR\x05nodes\"\xd1\x02\n" +
 	"\fOpenResponse\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\x12\x17\n" +
@@ -1546,7 +1754,21 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\aforeign\x18\x04 \x03(\v2\x1c.codegraph.ingest.v1.PackageR\aforeign\x122\n" +
 	"\x06shards\x18\x05 \x03(\v2\x1a.codegraph.ingest.v1.ShardR\x06shards\x12!\n" +
 	"\flease_millis\x18\x06 \x01(\rR\vleaseMillis\x12%\n" +
-	"\x0ebase_timestamp\x18\a \x01(\x04R\rbaseTimestamp\"E\n" +
+	"\x0ebase_timestamp\x18\a \x01(\x04R\rbaseTimestamp\x12;\n" +
+	"\x06search\x18\b \x01(\v2#.codegraph.ingest.v1.SearchSettingsR\x06search\"K\n" +
+	"\x05Model\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04spec\x18\x02 \x01(\tR\x04spec\x12\x1e\n" +
+	"\n" +
+	"dimensions\x18\x03 \x01(\rR\n" +
+	"dimensions\"\x9e\x01\n" +
+	"\x0eSearchSettings\x122\n" +
+	"\x06models\x18\x01 \x03(\v2\x1a.codegraph.ingest.v1.ModelR\x06models\x12\x1b\n" +
+	"\tno_source\x18\x02 \x01(\bR\bnoSource\x12;\n" +
+	"\x06stored\x18\x03 \x01(\v2#.codegraph.ingest.v1.SearchCoverageR\x06stored\"J\n" +
+	"\x0eSearchCoverage\x12\x1b\n" +
+	"\tmodel_ids\x18\x01 \x03(\tR\bmodelIds\x12\x1b\n" +
+	"\tno_source\x18\x02 \x01(\bR\bnoSource\"E\n" +
 	"\fRenewRequest\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\"\x0f\n" +
@@ -1582,13 +1804,14 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\x05edges\x18\x06 \x01(\x04R\x05edges\x12\x1e\n" +
 	"\n" +
 	"unresolved\x18\a \x01(\x04R\n" +
-	"unresolved\"\xc4\x01\n" +
+	"unresolved\"\x81\x02\n" +
 	"\rCommitRequest\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\x12/\n" +
 	"\x05seals\x18\x03 \x03(\v2\x19.codegraph.ingest.v1.SealR\x05seals\x120\n" +
 	"\x05stats\x18\x04 \x01(\v2\x1a.codegraph.ingest.v1.StatsR\x05stats\x12\x19\n" +
-	"\bpin_last\x18\x05 \x01(\rR\apinLast\"D\n" +
+	"\bpin_last\x18\x05 \x01(\rR\apinLast\x12;\n" +
+	"\x06search\x18\x06 \x01(\v2#.codegraph.ingest.v1.SearchCoverageR\x06search\"D\n" +
 	"\x0eCommitResponse\x12\x1c\n" +
 	"\ttimestamp\x18\x01 \x01(\x04R\ttimestamp\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\"]\n" +
@@ -1624,7 +1847,7 @@ func file_codegraph_ingest_v1_ingest_proto_rawDescGZIP() []byte {
 	return file_codegraph_ingest_v1_ingest_proto_rawDescData
 }
 
-var file_codegraph_ingest_v1_ingest_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_codegraph_ingest_v1_ingest_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_codegraph_ingest_v1_ingest_proto_goTypes = []any{
 	(*Package)(nil),         // 0: codegraph.ingest.v1.Package
 	(*OpenRequest)(nil),     // 1: codegraph.ingest.v1.OpenRequest
@@ -1634,22 +1857,25 @@ var file_codegraph_ingest_v1_ingest_proto_goTypes = []any{
 	(*MapRequest)(nil),      // 5: codegraph.ingest.v1.MapRequest
 	(*MapResponse)(nil),     // 6: codegraph.ingest.v1.MapResponse
 	(*OpenResponse)(nil),    // 7: codegraph.ingest.v1.OpenResponse
-	(*RenewRequest)(nil),    // 8: codegraph.ingest.v1.RenewRequest
-	(*RenewResponse)(nil),   // 9: codegraph.ingest.v1.RenewResponse
-	(*BaseRequest)(nil),     // 10: codegraph.ingest.v1.BaseRequest
-	(*Owner)(nil),           // 11: codegraph.ingest.v1.Owner
-	(*Row)(nil),             // 12: codegraph.ingest.v1.Row
-	(*BaseResponse)(nil),    // 13: codegraph.ingest.v1.BaseResponse
-	(*WriteRequest)(nil),    // 14: codegraph.ingest.v1.WriteRequest
-	(*WriteResponse)(nil),   // 15: codegraph.ingest.v1.WriteResponse
-	(*Seal)(nil),            // 16: codegraph.ingest.v1.Seal
-	(*Stats)(nil),           // 17: codegraph.ingest.v1.Stats
-	(*CommitRequest)(nil),   // 18: codegraph.ingest.v1.CommitRequest
-	(*CommitResponse)(nil),  // 19: codegraph.ingest.v1.CommitResponse
-	(*AbortRequest)(nil),    // 20: codegraph.ingest.v1.AbortRequest
-	(*AbortResponse)(nil),   // 21: codegraph.ingest.v1.AbortResponse
-	(*AuditedRequest)(nil),  // 22: codegraph.ingest.v1.AuditedRequest
-	(*AuditedResponse)(nil), // 23: codegraph.ingest.v1.AuditedResponse
+	(*Model)(nil),           // 8: codegraph.ingest.v1.Model
+	(*SearchSettings)(nil),  // 9: codegraph.ingest.v1.SearchSettings
+	(*SearchCoverage)(nil),  // 10: codegraph.ingest.v1.SearchCoverage
+	(*RenewRequest)(nil),    // 11: codegraph.ingest.v1.RenewRequest
+	(*RenewResponse)(nil),   // 12: codegraph.ingest.v1.RenewResponse
+	(*BaseRequest)(nil),     // 13: codegraph.ingest.v1.BaseRequest
+	(*Owner)(nil),           // 14: codegraph.ingest.v1.Owner
+	(*Row)(nil),             // 15: codegraph.ingest.v1.Row
+	(*BaseResponse)(nil),    // 16: codegraph.ingest.v1.BaseResponse
+	(*WriteRequest)(nil),    // 17: codegraph.ingest.v1.WriteRequest
+	(*WriteResponse)(nil),   // 18: codegraph.ingest.v1.WriteResponse
+	(*Seal)(nil),            // 19: codegraph.ingest.v1.Seal
+	(*Stats)(nil),           // 20: codegraph.ingest.v1.Stats
+	(*CommitRequest)(nil),   // 21: codegraph.ingest.v1.CommitRequest
+	(*CommitResponse)(nil),  // 22: codegraph.ingest.v1.CommitResponse
+	(*AbortRequest)(nil),    // 23: codegraph.ingest.v1.AbortRequest
+	(*AbortResponse)(nil),   // 24: codegraph.ingest.v1.AbortResponse
+	(*AuditedRequest)(nil),  // 25: codegraph.ingest.v1.AuditedRequest
+	(*AuditedResponse)(nil), // 26: codegraph.ingest.v1.AuditedResponse
 }
 var file_codegraph_ingest_v1_ingest_proto_depIdxs = []int32{
 	0,  // 0: codegraph.ingest.v1.OpenRequest.packages:type_name -> codegraph.ingest.v1.Package
@@ -1658,31 +1884,35 @@ var file_codegraph_ingest_v1_ingest_proto_depIdxs = []int32{
 	4,  // 3: codegraph.ingest.v1.MapResponse.nodes:type_name -> codegraph.ingest.v1.Node
 	0,  // 4: codegraph.ingest.v1.OpenResponse.foreign:type_name -> codegraph.ingest.v1.Package
 	3,  // 5: codegraph.ingest.v1.OpenResponse.shards:type_name -> codegraph.ingest.v1.Shard
-	11, // 6: codegraph.ingest.v1.BaseRequest.owners:type_name -> codegraph.ingest.v1.Owner
-	12, // 7: codegraph.ingest.v1.BaseResponse.rows:type_name -> codegraph.ingest.v1.Row
-	16, // 8: codegraph.ingest.v1.CommitRequest.seals:type_name -> codegraph.ingest.v1.Seal
-	17, // 9: codegraph.ingest.v1.CommitRequest.stats:type_name -> codegraph.ingest.v1.Stats
-	1,  // 10: codegraph.ingest.v1.IngestService.Open:input_type -> codegraph.ingest.v1.OpenRequest
-	8,  // 11: codegraph.ingest.v1.IngestService.Renew:input_type -> codegraph.ingest.v1.RenewRequest
-	10, // 12: codegraph.ingest.v1.IngestService.Base:input_type -> codegraph.ingest.v1.BaseRequest
-	5,  // 13: codegraph.ingest.v1.IngestService.Map:input_type -> codegraph.ingest.v1.MapRequest
-	14, // 14: codegraph.ingest.v1.IngestService.Write:input_type -> codegraph.ingest.v1.WriteRequest
-	18, // 15: codegraph.ingest.v1.IngestService.Commit:input_type -> codegraph.ingest.v1.CommitRequest
-	20, // 16: codegraph.ingest.v1.IngestService.Abort:input_type -> codegraph.ingest.v1.AbortRequest
-	22, // 17: codegraph.ingest.v1.IngestService.Audited:input_type -> codegraph.ingest.v1.AuditedRequest
-	7,  // 18: codegraph.ingest.v1.IngestService.Open:output_type -> codegraph.ingest.v1.OpenResponse
-	9,  // 19: codegraph.ingest.v1.IngestService.Renew:output_type -> codegraph.ingest.v1.RenewResponse
-	13, // 20: codegraph.ingest.v1.IngestService.Base:output_type -> codegraph.ingest.v1.BaseResponse
-	6,  // 21: codegraph.ingest.v1.IngestService.Map:output_type -> codegraph.ingest.v1.MapResponse
-	15, // 22: codegraph.ingest.v1.IngestService.Write:output_type -> codegraph.ingest.v1.WriteResponse
-	19, // 23: codegraph.ingest.v1.IngestService.Commit:output_type -> codegraph.ingest.v1.CommitResponse
-	21, // 24: codegraph.ingest.v1.IngestService.Abort:output_type -> codegraph.ingest.v1.AbortResponse
-	23, // 25: codegraph.ingest.v1.IngestService.Audited:output_type -> codegraph.ingest.v1.AuditedResponse
-	18, // [18:26] is the sub-list for method output_type
-	10, // [10:18] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	9,  // 6: codegraph.ingest.v1.OpenResponse.search:type_name -> codegraph.ingest.v1.SearchSettings
+	8,  // 7: codegraph.ingest.v1.SearchSettings.models:type_name -> codegraph.ingest.v1.Model
+	10, // 8: codegraph.ingest.v1.SearchSettings.stored:type_name -> codegraph.ingest.v1.SearchCoverage
+	14, // 9: codegraph.ingest.v1.BaseRequest.owners:type_name -> codegraph.ingest.v1.Owner
+	15, // 10: codegraph.ingest.v1.BaseResponse.rows:type_name -> codegraph.ingest.v1.Row
+	19, // 11: codegraph.ingest.v1.CommitRequest.seals:type_name -> codegraph.ingest.v1.Seal
+	20, // 12: codegraph.ingest.v1.CommitRequest.stats:type_name -> codegraph.ingest.v1.Stats
+	10, // 13: codegraph.ingest.v1.CommitRequest.search:type_name -> codegraph.ingest.v1.SearchCoverage
+	1,  // 14: codegraph.ingest.v1.IngestService.Open:input_type -> codegraph.ingest.v1.OpenRequest
+	11, // 15: codegraph.ingest.v1.IngestService.Renew:input_type -> codegraph.ingest.v1.RenewRequest
+	13, // 16: codegraph.ingest.v1.IngestService.Base:input_type -> codegraph.ingest.v1.BaseRequest
+	5,  // 17: codegraph.ingest.v1.IngestService.Map:input_type -> codegraph.ingest.v1.MapRequest
+	17, // 18: codegraph.ingest.v1.IngestService.Write:input_type -> codegraph.ingest.v1.WriteRequest
+	21, // 19: codegraph.ingest.v1.IngestService.Commit:input_type -> codegraph.ingest.v1.CommitRequest
+	23, // 20: codegraph.ingest.v1.IngestService.Abort:input_type -> codegraph.ingest.v1.AbortRequest
+	25, // 21: codegraph.ingest.v1.IngestService.Audited:input_type -> codegraph.ingest.v1.AuditedRequest
+	7,  // 22: codegraph.ingest.v1.IngestService.Open:output_type -> codegraph.ingest.v1.OpenResponse
+	12, // 23: codegraph.ingest.v1.IngestService.Renew:output_type -> codegraph.ingest.v1.RenewResponse
+	16, // 24: codegraph.ingest.v1.IngestService.Base:output_type -> codegraph.ingest.v1.BaseResponse
+	6,  // 25: codegraph.ingest.v1.IngestService.Map:output_type -> codegraph.ingest.v1.MapResponse
+	18, // 26: codegraph.ingest.v1.IngestService.Write:output_type -> codegraph.ingest.v1.WriteResponse
+	22, // 27: codegraph.ingest.v1.IngestService.Commit:output_type -> codegraph.ingest.v1.CommitResponse
+	24, // 28: codegraph.ingest.v1.IngestService.Abort:output_type -> codegraph.ingest.v1.AbortResponse
+	26, // 29: codegraph.ingest.v1.IngestService.Audited:output_type -> codegraph.ingest.v1.AuditedResponse
+	22, // [22:30] is the sub-list for method output_type
+	14, // [14:22] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_ingest_v1_ingest_proto_init() }
@@ -1697,7 +1927,7 @@ func file_codegraph_ingest_v1_ingest_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_ingest_v1_ingest_proto_rawDesc), len(file_codegraph_ingest_v1_ingest_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

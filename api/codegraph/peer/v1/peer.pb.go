@@ -237,6 +237,7 @@ type ReadRequest struct {
 	//	*ReadRequest_Expand
 	//	*ReadRequest_Count
 	//	*ReadRequest_Owners
+	//	*ReadRequest_Search
 	What          isReadRequest_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -345,6 +346,15 @@ func (x *ReadRequest) GetOwners() *Owners {
 	return nil
 }
 
+func (x *ReadRequest) GetSearch() []byte {
+	if x != nil {
+		if x, ok := x.What.(*ReadRequest_Search); ok {
+			return x.Search
+		}
+	}
+	return nil
+}
+
 type isReadRequest_What interface {
 	isReadRequest_What()
 }
@@ -372,6 +382,11 @@ type ReadRequest_Owners struct {
 	Owners *Owners `protobuf:"bytes,8,opt,name=owners,proto3,oneof"`
 }
 
+type ReadRequest_Search struct {
+	// shardsearch.Request.
+	Search []byte `protobuf:"bytes,9,opt,name=search,proto3,oneof"`
+}
+
 func (*ReadRequest_Lookup) isReadRequest_What() {}
 
 func (*ReadRequest_Scan) isReadRequest_What() {}
@@ -381,6 +396,8 @@ func (*ReadRequest_Expand) isReadRequest_What() {}
 func (*ReadRequest_Count) isReadRequest_What() {}
 
 func (*ReadRequest_Owners) isReadRequest_What() {}
+
+func (*ReadRequest_Search) isReadRequest_What() {}
 
 // Lookup asks for vertices.
 type Lookup struct {
@@ -1802,8 +1819,10 @@ type ReplicaStatusResponse struct {
 	Version       string                 `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`
 	// Newest cluster version that the node supports; zero means 1.
 	MaxClusterVersion uint32 `protobuf:"varint,5,opt,name=max_cluster_version,json=maxClusterVersion,proto3" json:"max_cluster_version,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// Instruction set of the vector kernels.
+	Simd          string `protobuf:"bytes,6,opt,name=simd,proto3" json:"simd,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReplicaStatusResponse) Reset() {
@@ -1869,6 +1888,13 @@ func (x *ReplicaStatusResponse) GetMaxClusterVersion() uint32 {
 		return x.MaxClusterVersion
 	}
 	return 0
+}
+
+func (x *ReplicaStatusResponse) GetSimd() string {
+	if x != nil {
+		return x.Simd
+	}
+	return ""
 }
 
 // PledgeRequest proposes a cluster.
@@ -2215,7 +2241,7 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\vmin_applied\x18\x03 \x01(\x04R\n" +
 	"minApplied\x12\x16\n" +
 	"\x06strong\x18\x04 \x01(\bR\x06strong\x12\x12\n" +
-	"\x04term\x18\x05 \x01(\x04R\x04term\"\xc0\x02\n" +
+	"\x04term\x18\x05 \x01(\x04R\x04term\"\xda\x02\n" +
 	"\vReadRequest\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12+\n" +
@@ -2224,7 +2250,8 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\x04scan\x18\x05 \x01(\fH\x00R\x04scan\x123\n" +
 	"\x06expand\x18\x06 \x01(\v2\x19.codegraph.peer.v1.ExpandH\x00R\x06expand\x12\x16\n" +
 	"\x05count\x18\a \x01(\fH\x00R\x05count\x123\n" +
-	"\x06owners\x18\b \x01(\v2\x19.codegraph.peer.v1.OwnersH\x00R\x06ownersB\x06\n" +
+	"\x06owners\x18\b \x01(\v2\x19.codegraph.peer.v1.OwnersH\x00R\x06owners\x12\x18\n" +
+	"\x06search\x18\t \x01(\fH\x00R\x06searchB\x06\n" +
 	"\x04what\",\n" +
 	"\x06Lookup\x12\x10\n" +
 	"\x03ids\x18\x01 \x01(\fR\x03ids\x12\x10\n" +
@@ -2315,13 +2342,14 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\n" +
 	"disk_bytes\x18\n" +
 	" \x01(\x04R\tdiskBytes\x12/\n" +
-	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\xdf\x01\n" +
+	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\xf3\x01\n" +
 	"\x15ReplicaStatusResponse\x12;\n" +
 	"\breplicas\x18\x01 \x03(\v2\x1f.codegraph.peer.v1.ReplicaStateR\breplicas\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\x12&\n" +
 	"\x0fdisk_free_bytes\x18\x03 \x01(\x04R\rdiskFreeBytes\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\tR\aversion\x12.\n" +
-	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\"\x86\x01\n" +
+	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\x12\x12\n" +
+	"\x04simd\x18\x06 \x01(\tR\x04simd\"\x86\x01\n" +
 	"\rPledgeRequest\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +
@@ -2476,6 +2504,7 @@ func file_codegraph_peer_v1_peer_proto_init() {
 		(*ReadRequest_Expand)(nil),
 		(*ReadRequest_Count)(nil),
 		(*ReadRequest_Owners)(nil),
+		(*ReadRequest_Search)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

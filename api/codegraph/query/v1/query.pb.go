@@ -147,6 +147,8 @@ const (
 	GapCause_GAP_CAUSE_SKIPPED_FILES GapCause = 4
 	// A shard could not be read.
 	GapCause_GAP_CAUSE_SHARD_UNAVAILABLE GapCause = 5
+	// Repositories or files lack search documents or vectors.
+	GapCause_GAP_CAUSE_NOT_INDEXED GapCause = 6
 )
 
 // Enum value maps for GapCause.
@@ -158,6 +160,7 @@ var (
 		3: "GAP_CAUSE_UNRESOLVED",
 		4: "GAP_CAUSE_SKIPPED_FILES",
 		5: "GAP_CAUSE_SHARD_UNAVAILABLE",
+		6: "GAP_CAUSE_NOT_INDEXED",
 	}
 	GapCause_value = map[string]int32{
 		"GAP_CAUSE_UNSPECIFIED":       0,
@@ -166,6 +169,7 @@ var (
 		"GAP_CAUSE_UNRESOLVED":        3,
 		"GAP_CAUSE_SKIPPED_FILES":     4,
 		"GAP_CAUSE_SHARD_UNAVAILABLE": 5,
+		"GAP_CAUSE_NOT_INDEXED":       6,
 	}
 )
 
@@ -4552,14 +4556,15 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\x14PRIORITY_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fPRIORITY_LOW\x10\x01\x12\x13\n" +
 	"\x0fPRIORITY_NORMAL\x10\x02\x12\x11\n" +
-	"\rPRIORITY_HIGH\x10\x03*\xaa\x01\n" +
+	"\rPRIORITY_HIGH\x10\x03*\xc5\x01\n" +
 	"\bGapCause\x12\x19\n" +
 	"\x15GAP_CAUSE_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fGAP_CAUSE_LIMIT\x10\x01\x12\x16\n" +
 	"\x12GAP_CAUSE_DEADLINE\x10\x02\x12\x18\n" +
 	"\x14GAP_CAUSE_UNRESOLVED\x10\x03\x12\x1b\n" +
 	"\x17GAP_CAUSE_SKIPPED_FILES\x10\x04\x12\x1f\n" +
-	"\x1bGAP_CAUSE_SHARD_UNAVAILABLE\x10\x05*\x8a\x01\n" +
+	"\x1bGAP_CAUSE_SHARD_UNAVAILABLE\x10\x05\x12\x19\n" +
+	"\x15GAP_CAUSE_NOT_INDEXED\x10\x06*\x8a\x01\n" +
 	"\n" +
 	"SearchMode\x12\x1b\n" +
 	"\x17SEARCH_MODE_UNSPECIFIED\x10\x00\x12\x15\n" +

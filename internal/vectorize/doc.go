@@ -1,0 +1,3 @@
+// Package vectorize turns text into the int8 vectors that documents store. Clients and nodes share
+// it, so a vector is the same wherever it is computed.
+package vectorize
