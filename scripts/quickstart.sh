@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # usage: scripts/quickstart.sh [REPO]
-# Builds, starts a local cluster, ingests REPO (default: this repository) and asks five questions.
+# Builds, starts a local cluster, ingests REPO (default: this repository) and asks six questions.
 # The cluster stays; `make quickstart-down` ends it. NODES=n starts another number of nodes.
 set -euo pipefail
 
@@ -55,6 +55,10 @@ run impact "$top" --limit 8
 
 say "5. Where is everything that has 'parse' in its name?"
 run search parse --limit 8
+
+say "6. Which code does this? (text and vector search)"
+run search "retry a request after the leader changed" --limit 5
+run node list
 
 cat <<EOF
 

@@ -111,9 +111,9 @@ func (a *app) command() *cobra.Command {
 		&cobra.Group{ID: "fill", Title: "Load:"},
 		&cobra.Group{ID: "cluster", Title: "Manage the cluster:"})
 	a.addGroup(root, "ask", a.queryCommand(), a.shellCommand(), a.explainCommand(),
-		a.symbolCommand(), a.searchCommand(), a.callersCommand(), a.calleesCommand(),
-		a.neighborsCommand(), a.impactCommand(), a.pathCommand())
-	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand())
+		a.symbolCommand(), a.searchCommand(), a.similarCommand(), a.callersCommand(),
+		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand())
+	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
 		a.jobCommand(), a.upgradeCommand(), a.devCommand())
 	root.AddCommand(a.versionCommand())

@@ -71,7 +71,7 @@ func (a *app) nodeCommand() *cobra.Command {
 
 func nodeTable(nodes []*adminv1.Node) *table {
 	t := newTable("ID", "CLIENT", "OPS", "STATE", "META", "REPLICAS", "LEADERS", "DISK FREE",
-		"LOCALITY", "VERSION").numbers(5, 6, 7)
+		"LOCALITY", "VERSION", "SIMD").numbers(5, 6, 7)
 	for _, n := range nodes {
 		state, meta := "dead", ""
 		if n.GetAlive() {
@@ -84,7 +84,7 @@ func nodeTable(nodes []*adminv1.Node) *table {
 			meta = "voter"
 		}
 		t.add(n.GetId(), n.GetClientAddress(), n.GetOpsAddress(), state, meta, n.GetReplicas(),
-			n.GetLeaders(), bytesText(n.GetDiskFreeBytes()), n.GetLocality(), n.GetVersion())
+			n.GetLeaders(), bytesText(n.GetDiskFreeBytes()), n.GetLocality(), n.GetVersion(), n.GetSimd())
 	}
 	return t
 }

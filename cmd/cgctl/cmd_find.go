@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -63,47 +62,4 @@ func pathTable(p *queryv1.PathValue) *table {
 		t.add(i, edge, s.GetKind(), title(s), place(s), at, s.GetRepo())
 	}
 	return t
-}
-
-func (a *app) searchCommand() *cobra.Command {
-	read := &a.read
-	var mode string
-	var kinds []string
-	cmd := &cobra.Command{Use: "search TEXT", Short: "Find symbols by name",
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			how, err := parseMode(mode)
-			if err != nil {
-				return err
-			}
-			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
-				resp, err := c.SearchSymbols(ctx, &queryv1.SearchSymbolsRequest{Text: args[0],
-					Mode: how, Kinds: canonicalKinds(kinds), Repo: read.repo, Options: read.options()})
-				if err != nil {
-					return err
-				}
-				err = a.print(resp, func() *table { return symbolTable(resp.GetSymbols()) })
-				if err != nil {
-					return err
-				}
-				return a.trailer(len(resp.GetSymbols()), "symbol", resp.GetTrailer())
-			})
-		}}
-	read.registerRepo(cmd)
-	cmd.Flags().StringVar(&mode, "mode", "",
-		"exact, prefix, substring or camel (default: one after the other until there are enough)")
-	cmd.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds, e.g. Function,Method")
-	return cmd
-}
-
-func parseMode(s string) (queryv1.SearchMode, error) {
-	if s == "" {
-		return queryv1.SearchMode_SEARCH_MODE_UNSPECIFIED, nil
-	}
-	mode, ok := queryv1.SearchMode_value["SEARCH_MODE_"+strings.ToUpper(s)]
-	if !ok || mode == 0 {
-		return 0, invalid("search mode %q is not known", s).
-			WithRemedy("write exact, prefix, substring or camel")
-	}
-	return queryv1.SearchMode(mode), nil
 }

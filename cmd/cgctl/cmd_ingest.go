@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,6 +24,7 @@ type ingestJob struct {
 	workers int
 	fresh   bool
 	indexes []string
+	index   codegraph.SearchIndexing
 }
 
 func (a *app) ingestCommand() *cobra.Command {
@@ -60,7 +62,21 @@ func (a *app) ingestCommand() *cobra.Command {
 	f.IntVar(&job.workers, "workers", 0, "files to parse in parallel (default: number of CPUs)")
 	f.BoolVar(&job.fresh, "fresh", false,
 		"ignore cached incremental state and analyze every file")
+	noSourceFlag(cmd, &job.index)
 	return cmd
+}
+
+// noSourceFlag adds --no-source. Without it a repository keeps its earlier choice.
+func noSourceFlag(cmd *cobra.Command, index *codegraph.SearchIndexing) {
+	*index = codegraph.IndexDefault
+	cmd.Flags().BoolFunc("no-source", "store no source text, and search only names, signatures and "+
+		"documentation; the repository remembers this until --no-source=false", func(v string) error {
+		off, err := strconv.ParseBool(v)
+		if *index = codegraph.IndexWithSource; off {
+			*index = codegraph.IndexWithoutSource
+		}
+		return err
+	})
 }
 
 // ingest finds the files, takes the repository's lock, reads them, and commits.
@@ -87,13 +103,17 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 		defer state.Close()
 	}
 	done, err := a.takeIn(ctx, c, project, taking{open: codegraph.OpenOptions{Repo: job.name,
-		Revision: project.Revision, Replace: job.replace, MakeCurrent: job.current},
+		Revision: project.Revision, Replace: job.replace, MakeCurrent: job.current, Index: job.index},
 		workers: job.workers, show: p.show, state: state})
 	p.end()
 	if err != nil {
 		return err
 	}
 	im, report, stats := done.im, done.report, done.stats
+	if !im.Indexed() {
+		a.note("not indexed for code search: upgrade every node, run `cgctl upgrade finalize`, " +
+			"then ingest again")
+	}
 	return a.printSummary(&ingestSummary{Repo: job.name, Revision: project.Revision,
 		Timestamp: fmt.Sprint(uint64(done.at)), Files: stats.Files, Lines: stats.Lines,
 		Vertices: stats.Vertices, Edges: stats.Edges, Unresolved: stats.Unresolved,

@@ -124,12 +124,16 @@ func (a *app) related(m interface {
 
 func (a *app) symbolCommand() *cobra.Command {
 	read := &a.read
+	var source bool
 	cmd := &cobra.Command{Use: "symbol SYMBOL", Short: "Show one symbol", Args: cobra.ExactArgs(1),
 		Example: "  cgctl symbol Store.Put\n" +
-			"  cgctl symbol store/store.go:42",
+			"  cgctl symbol store/store.go:42 --source",
 		Long: "Show one symbol." + refHelp,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
+				if source {
+					return a.showSource(ctx, c, args[0])
+				}
 				resp, err := c.GetSymbol(ctx, &queryv1.GetSymbolRequest{Ref: read.ref(args[0]),
 					Options: read.options()})
 				if err != nil {
@@ -143,7 +147,25 @@ func (a *app) symbolCommand() *cobra.Command {
 			})
 		}}
 	read.registerRepo(cmd)
+	cmd.Flags().BoolVar(&source, "source", false, "also show the stored source of the definition")
 	return cmd
+}
+
+func (a *app) showSource(ctx context.Context, c *codegraph.Client, symbol string) error {
+	resp, err := c.GetSource(ctx, &queryv1.GetSourceRequest{Ref: a.read.ref(symbol),
+		Options: a.read.options()})
+	if err != nil {
+		return err
+	}
+	err = a.print(resp, func() *table {
+		t := symbolDetails(resp.GetSymbol())
+		t.addBelow("\n" + numberedSource(resp.GetSource()))
+		return t
+	})
+	if err != nil {
+		return err
+	}
+	return a.trailer(1, "symbol", resp.GetTrailer())
 }
 
 func symbolDetails(s *queryv1.Symbol) *table {

@@ -35,6 +35,7 @@ func (a *app) watchCommand() *cobra.Command {
 			})
 		}}
 	cmd.Flags().StringVar(&w.name, "name", "", "repository name (default: as for ingest)")
+	noSourceFlag(cmd, &w.index)
 	return cmd
 }
 
@@ -44,6 +45,7 @@ type watch struct {
 	client *codegraph.Client
 	path   string
 	name   string
+	index  codegraph.SearchIndexing
 
 	events  *saves.Watcher
 	state   *ingest.State
@@ -146,8 +148,8 @@ func (w *watch) whole(ctx context.Context, b *saves.Batch) error {
 	}
 	p := newProgress(w.app.err)
 	done, err := w.app.takeIn(ctx, w.client, project, taking{open: codegraph.OpenOptions{
-		Repo: w.name, Revision: project.Revision, MakeCurrent: true}, show: p.show, state: w.state,
-		last: last, live: true})
+		Repo: w.name, Revision: project.Revision, MakeCurrent: true, Index: w.index}, show: p.show,
+		state: w.state, last: last, live: true})
 	p.end()
 	if err != nil {
 		return err
@@ -169,7 +171,7 @@ func (w *watch) saved(ctx context.Context, b *saves.Batch) (bool, error) {
 	}
 	line := &savedLine{Revision: edits.Revision(), Files: edits.Len()}
 	line.step("read", b)
-	o := &opening{client: w.client, opts: codegraph.OpenOptions{Repo: w.name,
+	o := &opening{client: w.client, opts: codegraph.OpenOptions{Repo: w.name, Index: w.index,
 		Revision: line.Revision, Commits: w.project.Commits, Edit: true, Expect: &w.last.at}}
 	for _, p := range w.project.Packages {
 		o.opts.Packages = append(o.opts.Packages, codegraph.Package{Manager: p.Manager, Name: p.Name})
@@ -230,6 +232,14 @@ func (o *opening) Put(ctx context.Context, facts *graph.OwnerFacts) error {
 		return o.err
 	}
 	return o.im.Put(ctx, facts)
+}
+
+// PutSource implements ingest.SourceSink.
+func (o *opening) PutSource(ctx context.Context, facts *graph.OwnerFacts, text []byte) error {
+	if o.done.Wait(); o.err != nil {
+		return o.err
+	}
+	return o.im.PutSource(ctx, facts, text)
 }
 
 // Drop implements ingest.Editor.

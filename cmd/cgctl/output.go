@@ -32,6 +32,7 @@ type table struct {
 	headers []string
 	rows    [][]string
 	right   map[int]bool // columns of numbers
+	below   []string     // by row: lines that follow it, outside the columns
 }
 
 func newTable(headers ...string) *table { return &table{headers: headers, right: map[int]bool{}} }
@@ -49,8 +50,11 @@ func (t *table) add(cells ...any) {
 	for i, c := range cells {
 		row[i] = oneLine(fmt.Sprint(c))
 	}
-	t.rows = append(t.rows, row)
+	t.rows, t.below = append(t.rows, row), append(t.below, "")
 }
+
+// addBelow adds lines under the last row.
+func (t *table) addBelow(text string) { t.below[len(t.below)-1] += text }
 
 // oneLine keeps a cell on its line.
 func oneLine(s string) string {
@@ -76,7 +80,7 @@ func (t *table) text(headers bool) string {
 		}
 	}
 	var b strings.Builder
-	for _, line := range lines {
+	for n, line := range lines {
 		var l strings.Builder
 		for i, c := range line {
 			if i > 0 {
@@ -91,6 +95,9 @@ func (t *table) text(headers bool) string {
 		}
 		b.WriteString(strings.TrimRight(l.String(), " "))
 		b.WriteByte('\n')
+		if row := n - (len(lines) - len(t.rows)); row >= 0 && row < len(t.below) {
+			b.WriteString(t.below[row])
+		}
 	}
 	return b.String()
 }

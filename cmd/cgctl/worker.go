@@ -249,7 +249,7 @@ func (w *worker) one(h *held, clone *checkout.Clone, commit string,
 	done, err := w.app.takeIn(h.ctx, w.client, project, taking{
 		open: codegraph.OpenOptions{Repo: h.job.GetSource().GetRepo(), Revision: commit,
 			Replace: h.job.GetReplace(), MakeCurrent: true, // remaining has seen to the order
-			Expect: &expect, PinLast: h.job.GetHistory(),
+			Expect: &expect, PinLast: h.job.GetHistory(), Index: codegraph.IndexDefault,
 			Holder: fmt.Sprintf("job %d on %s", h.job.GetId(), w.id)},
 		state: state,
 		show:  func(p ingest.Progress) { h.show(p.Phase, uint64(p.Files), uint64(p.Total)) },
