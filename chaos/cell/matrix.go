@@ -31,6 +31,7 @@ W6   C    N    N     N         N     N     N       N   N        N   -
 W7   N    C    N     N         N     N     N       N   C        N   N
 W8   N    N    C     N         N     N     N       N   N        N   -
 W9   C    N    N     N         N     N     N       N   N        N   -
+W10  N    C    N     N         N     N     N       N   N        N   N
 `
 
 // Cells lists the matrix.

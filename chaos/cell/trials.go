@@ -51,6 +51,7 @@ func Trials() []Trial {
 		timed(planted.ForgetDecision, "W3", "none", 15, "bank"),
 		timed(planted.KeepOldHalves, "W5", "none", 10, "edge"),
 		timed(planted.LostUpdate, "W3", "none", 15, "bank"),
+		timed(planted.StaleDocuments, "W10", "none", 10, "revision"),
 		timed(planted.NoisyApply, "W5", "none", 10, "digest"),
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/chaos/check"
 	"github.com/codegraphdb/codegraph/chaos/history"
@@ -16,6 +17,8 @@ import (
 type revisions struct {
 	env  *Env
 	next []int // by writer
+	// ranked makes it W10: reads go through the search index, and each revision deletes a file.
+	ranked bool
 }
 
 const (
@@ -69,7 +72,13 @@ func (r *revisions) publish(ctx context.Context, w *Worker) bool {
 	version := "r" + strconv.Itoa(n)
 	input := check.Revision{Rev: n, Files: map[string]string{}}
 	rev := revision{repo: repoName(w.ID), name: version}
+	if r.ranked {
+		rev.index = codegraph.IndexDefault
+	}
 	for i := range filesOfRevision {
+		if r.ranked && i == n%filesOfRevision {
+			continue
+		}
 		file := fmt.Sprintf("f%d", i)
 		input.Files[file] = version
 		rev.sources = append(rev.sources, source{path: file + "/x.go", symbols: []symbol{
@@ -81,7 +90,7 @@ func (r *revisions) publish(ctx context.Context, w *Worker) bool {
 
 func (r *revisions) read(ctx context.Context, w *Worker, q history.Request, a ask) error {
 	return w.record(ctx, q, func(ctx context.Context) (any, *queryv1.Trailer, error) {
-		found, trailer, err := search(ctx, a, q.Key, markPrefix)
+		found, trailer, err := r.markers(ctx, w, a, q.Key)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -93,19 +93,20 @@ const (
 // known lists the workloads by the names of the plan and of their checkers.
 func known() map[string]func() Workload {
 	return map[string]func() Workload{
-		"W1": func() Workload { return &registers{} },
-		"W2": func() Workload { return &sets{} },
-		"W3": func() Workload { return &bank{} },
-		"W5": func() Workload { return &edges{} },
-		"W6": func() Workload { return &files{} },
-		"W7": func() Workload { return &revisions{} },
-		"W8": func() Workload { return &sessions{} },
-		"W9": func() Workload { return &upserts{} },
+		"W1":  func() Workload { return &registers{} },
+		"W2":  func() Workload { return &sets{} },
+		"W3":  func() Workload { return &bank{} },
+		"W5":  func() Workload { return &edges{} },
+		"W6":  func() Workload { return &files{} },
+		"W7":  func() Workload { return &revisions{} },
+		"W8":  func() Workload { return &sessions{} },
+		"W9":  func() Workload { return &upserts{} },
+		"W10": func() Workload { return &revisions{ranked: true} },
 	}
 }
 
 // Names lists the workloads.
-func Names() []string { return []string{"W1", "W2", "W3", "W5", "W6", "W7", "W8", "W9"} }
+func Names() []string { return []string{"W1", "W2", "W3", "W5", "W6", "W7", "W8", "W9", "W10"} }
 
 // New makes a workload.
 func New(name string) (Workload, error) {

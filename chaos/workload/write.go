@@ -43,6 +43,7 @@ type revision struct {
 	name    string
 	partial bool // files that are not named stay
 	sources []source
+	index   codegraph.SearchIndexing
 }
 
 // facts turns a file into what an indexer would say of it.
@@ -90,12 +91,13 @@ func (w *Worker) publish(ctx context.Context, q history.Request, rev *revision) 
 // stage sends all of a revision, which nobody sees before its commit.
 func (w *Worker) stage(ctx context.Context, rev *revision) (*codegraph.Import, error) {
 	im, err := w.DB.OpenImport(ctx, codegraph.OpenOptions{Repo: rev.repo, Revision: rev.name,
-		Partial: rev.partial, Holder: w.session()})
+		Partial: rev.partial, Holder: w.session(), Index: rev.index})
 	if err != nil {
 		return nil, err
 	}
 	for i := range rev.sources {
-		if err = im.Put(ctx, rev.sources[i].facts(rev.repo, im.RepoID())); err != nil {
+		s := &rev.sources[i]
+		if err = im.PutSource(ctx, s.facts(rev.repo, im.RepoID()), s.text()); err != nil {
 			break
 		}
 	}
