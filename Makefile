@@ -28,7 +28,7 @@ dist: ## build static Linux archives and checksums into dist/: ARCHS='amd64 arm6
 	@TAGS='$(TAGS)' scripts/dist.sh '$(VERSION)' $(ARCHS)
 
 .PHONY: quickstart
-quickstart: ## start three nodes, ingest this repository (or REPO=path) and run five queries
+quickstart: ## start three nodes, ingest this repository (or REPO=path) and run six queries
 	@NODES='$(NODES)' scripts/quickstart.sh '$(REPO)'
 
 .PHONY: quickstart-down
@@ -61,6 +61,10 @@ test-simd: ## test the vector kernels of this CPU, without assembly, and on arm6
 .PHONY: test-simd-bochs
 test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes minutes)
 	@scripts/test-avx512.sh
+
+.PHONY: compat
+compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
+	scripts/compat.sh
 
 .PHONY: race
 race: ## race detector over the packages without cgo

@@ -1,0 +1,179 @@
+//go:build compat
+
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const question = "write a snapshot to disk"
+
+// repository is a copy of a real package, with one file that the tests rewrite.
+type repository struct {
+	*cluster
+	dir      string
+	revision int
+}
+
+func (c *cluster) newRepository() *repository {
+	r := &repository{cluster: c, dir: c.t.TempDir()}
+	c.must(os.CopyFS(r.dir, os.DirFS(previous.path("raftlog"))))
+	c.must(os.WriteFile(filepath.Join(r.dir, "go.mod"), []byte("module example.test/r\n"), 0o600))
+	return r
+}
+
+// commit ingests a new revision and returns its timestamp. Both releases must then read it.
+func (r *repository) commit(by release) string {
+	r.t.Helper()
+	r.revision++
+	name := fmt.Sprint("Zebra", r.revision)
+	r.must(os.WriteFile(filepath.Join(r.dir, "zebra.go"),
+		[]byte("package raftlog\n\nfunc "+name+"() { Disk() }\n"), 0o600))
+	var summary struct{ Timestamp string }
+	r.must(json.Unmarshal([]byte(r.cgctl(by, "ingest", r.dir, "--name=r", "-o=json")), &summary))
+	for _, reader := range []release{previous, current} {
+		got := r.cgctl(reader, "callers", "Disk", "--repo=r", "--strong")
+		if !strings.Contains(got, name) || strings.Count(got, "Zebra") != 1 {
+			r.t.Fatalf("%s reads, after %s was written:\n%s", reader, name, got)
+		}
+	}
+	return summary.Timestamp
+}
+
+// exercise writes and reads with every client, then compares the replicas.
+func (r *repository) exercise() {
+	r.t.Helper()
+	for _, by := range []release{previous, current} {
+		r.commit(by)
+		r.cgctl(by, "query", "MATCH (f:Function {name: 'Disk'}) SET f.seen = coalesce(f.seen, 0) + 1 "+
+			"CREATE (:Note {n: f.seen, day: date('2026-01-02')})-[:ABOUT {w: 0.5}]->(f)")
+	}
+	name := fmt.Sprint("Client", r.revision)
+	out, stderr, err := r.run(previous.path("bin", "client"), strings.Join(r.Addresses(), ","), name)
+	if err != nil || out != name+"\n" {
+		r.t.Fatalf("the previous Go client: %q, %v\n%s", out, err, stderr)
+	}
+	r.wantEqualDigests()
+}
+
+// content returns all vertices and edges, as the previous cgctl prints them.
+func (c *cluster) content(when string) (out string) {
+	c.t.Helper()
+	for _, query := range []string{
+		"MATCH (n) RETURN n.key, labels(n), n.path, n.line, n.signature, n.doc, n.seen, n.n, n.day " +
+			"ORDER BY n.key",
+		"MATCH (a)-[e]->(b) RETURN a.key, type(e), b.key, e.count, e.w ORDER BY a.key, type(e), b.key",
+	} {
+		table := c.cgctl(previous, "query", when, "--limit=100000", query)
+		out += strings.Join(strings.Fields(table), " ")
+	}
+	if len(out) < 100_000 {
+		c.t.Fatalf("the graph is nearly empty: %s", out)
+	}
+	return out
+}
+
+// unchanged checks that a step keeps the present and the past.
+func (c *cluster) unchanged(what, past string, step func()) {
+	c.t.Helper()
+	before := c.content("--strong") + c.content("--as-of="+past)
+	step()
+	if c.content("--strong")+c.content("--as-of="+past) != before {
+		c.t.Fatalf("%s changed the content", what)
+	}
+}
+
+func (c *cluster) wantFeaturesOff() {
+	c.t.Helper()
+	const remedy = "cgctl upgrade finalize"
+	c.says(true, remedy, "search", question)
+	c.says(false, remedy, "search", question, "--mode=semantic")
+	c.says(false, remedy, "symbol", "Disk", "--source")
+	c.says(false, remedy, "model", "set", "builtin")
+}
+
+func TestRollingUpgrade(t *testing.T) {
+	t.Parallel()
+	c := start(t, previous, previous, previous)
+	r := c.newRepository()
+	past := r.commit(previous)
+	r.exercise()
+	c.wantFeaturesOff()
+	c.says(false, "older version", "upgrade", "finalize")
+
+	c.unchanged("upgrading two nodes", past, func() { c.roll(current, 0, 1) })
+	r.exercise()
+	c.wantFeaturesOff()
+	c.says(false, "supports only version 1", "upgrade", "finalize")
+
+	c.roll(current, 2)
+	r.exercise()
+	c.wantFeaturesOff()
+	c.unchanged("rolling back", past, func() { c.roll(previous, 0, 1, 2) })
+	r.exercise()
+
+	c.unchanged("upgrading after a crash", past, func() {
+		for node := range c.Size() {
+			c.must(c.Kill(node))
+			c.releases[node] = current
+		}
+		c.must(c.Start())
+		c.must(c.WaitReady(c.ctx))
+	})
+	c.unchanged("finalizing", past, func() { c.cgctl(current, "upgrade", "finalize") })
+	c.says(true, "not indexed", "search", question, "--repo=r")
+	r.commit(current)
+	r.wantEqualSearches()
+	r.wantNoStaleVector()
+	r.exercise()
+
+	c.restart(2, previous)
+	c.wantExit(2, "has format 5")
+	c.must(os.RemoveAll(c.DataDir(2)))
+	c.must(c.StartNode(2))
+	c.wantExit(2, "supports cluster version 1")
+}
+
+func (r *repository) wantEqualSearches() {
+	r.t.Helper()
+	var first string
+	for node, address := range r.Addresses() {
+		var got struct {
+			Symbols []struct{ ID string }
+			Scores  []float64
+		}
+		out := r.cgctl(current, "search", question, "--address="+address, "--limit=30", "-o=json")
+		r.must(json.Unmarshal([]byte(out), &got))
+		if node == 0 {
+			first = fmt.Sprint(got)
+		}
+		if len(got.Scores) != 30 || fmt.Sprint(got) != first {
+			r.t.Fatalf("node %d finds %v, node 0 %s", node, got, first)
+		}
+	}
+}
+
+func (r *repository) wantNoStaleVector() {
+	r.t.Helper()
+	search := []string{"search", "zebra", "--mode=semantic", "--path=zebra.go", "--repo=r"}
+	if got := r.cgctl(current, search...); !strings.Contains(got, "func Zebra") {
+		r.t.Fatalf("before the old client's ingest: %q", got)
+	}
+	r.commit(previous)
+	if got := r.cgctl(current, search...); got != "" {
+		r.t.Fatalf("after the old client's ingest: %q", got)
+	}
+	r.says(true, "not indexed", search...)
+}
+
+func TestMixedFoundersStartAtTheOlderVersion(t *testing.T) {
+	t.Parallel()
+	c := start(t, current, current, previous)
+	c.says(true, "cluster version 1;", "upgrade", "status")
+	c.newRepository().exercise()
+}
