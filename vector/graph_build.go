@@ -16,7 +16,7 @@ const (
 	batchShare = 32
 	maxBatch   = 4096
 	// minInDegree is the number of edges that should lead to every row.
-	minInDegree = 12
+	minInDegree = 20
 )
 
 // BuildGraph builds a proximity graph on all available cores. The graph depends only on the rows

@@ -6,7 +6,7 @@ const (
 	// prunedDegree leaves free slots, so that most reverse edges are added without pruning.
 	prunedDegree = 24
 	// minDegree is reached with the nearest rejected candidates if too few are diverse.
-	minDegree = 12
+	minDegree = 18
 )
 
 // pruner is the scratch space for choosing the neighbors of a row.

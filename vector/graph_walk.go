@@ -12,10 +12,10 @@ const (
 	// stepRows is the number of rows gathered before scoring, so that their cache misses overlap.
 	stepRows = 24
 	// walkWidth is the least number of best rows that a search keeps, at DefaultEffort.
-	walkWidth = 32
+	walkWidth = 128
 	// walkSlack is how much farther than the worst kept row, in thousandths of its cosine
 	// distance, a row may be and still be expanded, at DefaultEffort.
-	walkSlack = 150
+	walkSlack = 120
 	// A walk gives way to the scan after scoring one row in visitCost, or minVisits if that is
 	// more: by then it has cost about as much as the scan.
 	visitCost = 16

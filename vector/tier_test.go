@@ -20,7 +20,7 @@ func TestTierFollowsTheEnvironment(t *testing.T) {
 // A fixed digest compares architectures, which cannot run in one process. If it changes, replicas
 // that run different releases can return different approximate results.
 func TestTiersAgree(t *testing.T) {
-	const want = "1ddd6b652e801054"
+	const want = "caebe394bbc433dd"
 	eachTier(t, func(t *testing.T) {
 		var trace []byte
 		for _, dim := range []int{5, 100, 300} {
