@@ -138,6 +138,12 @@ bench-raftlog: ## stores of Raft logs side by side (GROUPS=1,16,64 WRITERS=128 S
 	@go run ./bench raftlog $(if $(GROUPS),-groups '$(GROUPS)') $(if $(WRITERS),-writers '$(WRITERS)') \
 		$(if $(SIZE),-size '$(SIZE)') $(if $(DURATION),-duration '$(DURATION)')
 
+.PHONY: bench-vector
+bench-vector: ## vector search beside hnswlib and Faiss at equal recall: SETS=code,million ROWS=n EFC=100 PREPARE=1
+	@INPUTS='$(INPUTS)' scripts/vector-peers.sh >&2
+	@go run ./bench/vectors -python '$(INPUTS)/peers/vector/bin/python' -out '$(INPUTS)/vector' \
+		-sets '$(or $(SETS),code)' -rows '$(or $(ROWS),0)' -efc '$(or $(EFC),100)' $(if $(PREPARE),-prepare)
+
 .PHONY: bench-etcd
 bench-etcd: build ## compare writes and strong reads with etcd
 	@go run ./bench etcd

@@ -136,6 +136,7 @@ const layers = `
 4 | graph embed fulltext vector query/search bench/searcheval/corpus < bench/searcheval
 4 |                                       < bench/drive
 4 |                                       < bench/peers
+4 | embed vector vector/kernel            < bench/vectors
 4 | codegraph api/... bench/drive bench/peers < bench/callgraph
 4 | codegraph graph api api/... vector ingest raftlog internal/localcluster bench/resolve
     bench/drive bench/peers bench/callgraph < bench
