@@ -11,7 +11,7 @@ import (
 
 // BuiltinID is the ID of the built-in model. It ends in a hash of the table and of sample vectors,
 // which TestBuiltinID recomputes.
-const BuiltinID = "builtin-54f8a4171b46"
+const BuiltinID = "builtin-37f894eafa92"
 
 //go:embed builtin.bin
 var builtinFile []byte

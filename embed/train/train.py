@@ -4,7 +4,7 @@ import argparse
 from pathlib import Path
 
 import numpy as np
-from scipy.sparse import csr_matrix  # type: ignore[import-untyped]
+from scipy.sparse import csr_matrix  # type: ignore[import-untyped, unused-ignore]
 
 from model import BUCKETS, DIM, FIELDS, Batch, Floats, Forward, Ints, Model, unit
 
