@@ -66,9 +66,9 @@ class Model:
 
         def powers(exponents: Floats, last: int) -> bytes:
             table = np.arange(1, last + 1) ** exponents[:, None]
-            return fixed(np.pad(table, ((0, 0), (1, 0)))).tobytes()
+            return bytes(fixed(np.pad(table, ((0, 0), (1, 0)))).data)
 
-        return (
+        return bytes(
             struct.pack("<8sI", b"cgembed1", len(rows))
             + powers(shared[:, 1], MAX_COUNT)
             + powers(shared[:, 2], MAX_DISTINCT)

@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -27,8 +28,9 @@ const rankUnit = 1 << 20
 
 // The share of text in percent; vectors have the rest. make eval-search TUNE=1 checks the first.
 const (
-	sentenceTextShare = 30
-	nameTextShare     = 60
+	baseTextShare = 22 // plus one per word, since one vector blurs a long query
+	maxTextShare  = 48
+	nameTextShare = 60 // for an identifier
 )
 
 const (
@@ -50,7 +52,7 @@ func Fuse(query string, candidates []Signals) []Score {
 		}
 	}
 	text, vector, names := spreadOf(texts), spreadOf(vectors), newNameMatcher(query)
-	share := int64(sentenceTextShare)
+	share := min(baseTextShare+int64(len(strings.Fields(query))), maxTextShare)
 	if names.isName {
 		share = nameTextShare
 	}
