@@ -48,4 +48,4 @@ while read -r registry package version _; do
 	fi
 	echo "$dir"
 done <"$list"
-exit $failed
+((failed == 0))
