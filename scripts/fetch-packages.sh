@@ -2,6 +2,7 @@
 # usage: scripts/fetch-packages.sh LIST DIR
 # Unpacks each package of LIST (lines of "registry package version licence") into a directory below
 # DIR, using the registry's own client, and prints these directories. No package code is run.
+# shellcheck disable=SC2317,SC2329 # the fetchers are called by computed name
 set -euo pipefail
 
 list=$(realpath "$1")

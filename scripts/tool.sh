@@ -20,7 +20,9 @@ if [[ ! -x $dir/bin/$name ]]; then
 	echo "tool: installing $name $version into $dir"
 	if [[ $name == mypy ]]; then
 		python3 -m venv "$dir"
-		"$dir/bin/pip" install -q "mypy==$version"
+		# mypy needs the types of the libraries that our scripts import.
+		"$dir/bin/pip" install -q "mypy==$version" \
+			faiss-cpu==1.16.1 huggingface_hub==2.8.0 numpy==2.4.6 onnxruntime==1.32.0 safetensors==0.8.0 tokenizers==0.23.3
 	elif ! command -v micromamba >/dev/null ||
 		! micromamba create -q -y -p "$dir" -c conda-forge --no-deps "$name=$version"; then
 		GOBIN=$dir/bin go install "$package@v$version"
