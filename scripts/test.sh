@@ -8,6 +8,8 @@ cd "$(dirname "$0")/.."
 
 # Suites that run whole clusters in real time.
 INTEGRATION='^\./(chaos|node|internal/(localcluster|manual))$'
+# The slow tests of ./ingest, which compare incremental with clean ingests, are integration tests too.
+DRIFT='^TestDrift(Planted|Renames)?$'
 # The race detector adds nothing to packages that only start binaries or read files.
 NO_RACE='^\./(cmd/.*|bench|chaos|internal/(lint|localcluster|manual|notices|refdoc|schemadoc))$'
 
@@ -55,5 +57,9 @@ fi
 # -count=1: tests that start binaries do not import them, so a cached result could be stale.
 flags=(-count=1 -timeout "${TEST_TIMEOUT:-20m}")
 [[ $suite != race ]] || flags=(-race -count=1 -timeout "${RACE_TIMEOUT:-20m}")
+[[ $suite != quick || $# -gt 0 ]] || flags+=(-skip "$DRIFT")
 go test "${flags[@]}" "${packages[@]}"
+if [[ $suite == integration && $# -eq 0 ]]; then
+	go test "${flags[@]}" -run "$DRIFT" ./ingest
+fi
 echo "$suite tests passed in $SECONDS s"
