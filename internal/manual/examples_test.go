@@ -45,6 +45,7 @@ func parsePage(page, text string) (steps []step) {
 func (s step) accepts(output string) bool {
 	collapse := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	pattern := strings.ReplaceAll(regexp.QuoteMeta(collapse(s.want)), `\.\.\.`, ".*")
+	pattern = strings.ReplaceAll(pattern, " .* ", "( .*)? ") // "a ... b" also matches "a b"
 	return pattern == "" || regexp.MustCompile("^"+pattern+"$").MatchString(collapse(output))
 }
 
