@@ -90,6 +90,16 @@ func (r *resolver) within(scope *entity, name string, w want, depth int) *entity
 	if scope == nil && !r.f.cpp || depth > deepest {
 		return nil
 	}
+	if scope != nil && len(scope.shape().bases) == 0 && len(r.a.opened[scope]) == 0 {
+		return nil
+	}
+	return r.lookups.do(step{scope, name, w, depth}, func() *entity {
+		return r.inherited(scope, name, w, depth)
+	})
+}
+
+// inherited finds a name in the bases of a class, or in the namespaces that a scope uses.
+func (r *resolver) inherited(scope *entity, name string, w want, depth int) *entity {
 	if scope != nil && scope.kind == isClass {
 		for _, b := range scope.shape().bases {
 			if base := r.follow(b).of; base != nil && base != scope {
@@ -117,13 +127,20 @@ func (r *resolver) within(scope *entity, name string, w want, depth int) *entity
 
 // used returns what a using declaration stands for.
 func (r *resolver) used(e *entity, w want, depth int) *entity {
+	if depth > deepest {
+		return nil
+	}
+	return r.lookups.do(step{e, "", w, depth}, func() *entity { return r.usingTarget(e, w, depth) })
+}
+
+func (r *resolver) usingTarget(e *entity, w want, depth int) *entity {
 	first, rest, more := strings.Cut(strings.TrimPrefix(e.typ.name, "::"), "::")
 	for scope := e.scope; ; scope = scope.scope {
 		if to := r.pick(scope, first, scopes); to != nil && to != e && more {
 			if to.kind == isUsing {
 				to = r.used(to, scopes, depth+1)
 			}
-			if to == nil || depth > deepest {
+			if to == nil {
 				return nil
 			}
 			return r.inward(to, rest, w)
@@ -235,7 +252,10 @@ func (r *resolver) typed(x *typ) *entity {
 		}
 	}
 	r.types[x] = nil // in case it leads to itself
-	e := r.outward(x.around(), x.name, types)
+	// That misses the types that bind makes, which are new each time.
+	e := r.lookups.do(step{x.around(), x.name, types, outwards}, func() *entity {
+		return r.outward(x.around(), x.name, types)
+	})
 	r.types[x] = e
 	return e
 }

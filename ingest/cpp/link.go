@@ -167,10 +167,10 @@ func (a *analyzer) scopeOf(f *file, d *declaration) (*entity, bool) {
 func (a *analyzer) search(f *file, scope *entity, path string) *entity {
 	first, rest, more := strings.Cut(strings.TrimPrefix(path, "::"), "::")
 	for {
-		if e := a.nested(f, scope, first, 0); e != nil {
+		if e := a.nested(f, scope, first); e != nil {
 			for more && e != nil {
 				first, rest, more = strings.Cut(rest, "::")
-				e = a.nested(f, e, first, 0)
+				e = a.nested(f, e, first)
 			}
 			return e
 		}
@@ -182,7 +182,11 @@ func (a *analyzer) search(f *file, scope *entity, path string) *entity {
 }
 
 // nested finds a class or namespace in a scope: of several the nearest.
-func (a *analyzer) nested(f *file, scope *entity, name string, depth int) *entity {
+func (a *analyzer) nested(f *file, scope *entity, name string) *entity {
+	return a.nestedAt(&guard{}, f, scope, name, 0)
+}
+
+func (a *analyzer) nestedAt(g *guard, f *file, scope *entity, name string, depth int) *entity {
 	const deepest = 5
 	var best *entity
 	most := -1
@@ -193,12 +197,18 @@ func (a *analyzer) nested(f *file, scope *entity, name string, depth int) *entit
 			}
 		}
 	}
-	for _, o := range a.opened[scope] {
-		if best == nil && depth < deepest && o != scope {
-			best = a.nested(f, o, name, depth+1)
-		}
+	opened := a.opened[scope]
+	if best != nil || depth == deepest || len(opened) == 0 {
+		return best
 	}
-	return best
+	return g.do(step{at: scope, depth: depth}, func() *entity {
+		for _, o := range opened {
+			if best == nil && o != scope {
+				best = a.nestedAt(g, f, o, name, depth+1)
+			}
+		}
+		return best
+	})
 }
 
 // nearTo says how near a file is to another one.
@@ -267,7 +277,7 @@ func (a *analyzer) enterAliases(f *file) {
 		}
 		scope := f.outer(d)
 		if _, target := cut(d.typ.name); target == d.name && d.typ.ptr == 0 {
-			if e := a.nested(f, scope, d.name, 0); e != nil && e.scope == scope {
+			if e := a.nested(f, scope, d.name); e != nil && e.scope == scope {
 				d.entity = e
 				continue
 			}
@@ -310,7 +320,7 @@ func (a *analyzer) enterDefinitions(f *file) {
 func (a *analyzer) unknownClass(f *file, d *declaration) *entity {
 	scope := f.outer(d)
 	for part := range strings.SplitSeq(d.shape().qual, "::") {
-		e := a.nested(f, scope, part, 0)
+		e := a.nested(f, scope, part)
 		if e == nil {
 			e = a.enter(f, &declaration{name: part, kind: isClass, traits: isOff}, scope)
 		}

@@ -259,13 +259,12 @@ func isFloat(name string) bool {
 }
 
 func (r *resolver) derives(from, to *entity, depth int) bool {
-	if from == to {
-		return true
-	}
-	for _, b := range from.shape().bases {
-		if base := r.follow(b).of; base != nil && depth < deepest && r.derives(base, to, depth+1) {
-			return true
+	return from == to || r.ancestors.do(step{at: from, depth: depth}, func() *entity {
+		for _, b := range from.shape().bases {
+			if base := r.follow(b).of; base != nil && depth < deepest && r.derives(base, to, depth+1) {
+				return base
+			}
 		}
-	}
-	return false
+		return nil
+	}) != nil
 }

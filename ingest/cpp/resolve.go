@@ -32,7 +32,9 @@ type resolver struct {
 	placed     map[string]int // keys -> places in Owner.Vertices
 	symbols    map[*entity]*lang.Symbol
 	ofMacros   map[*macro]*lang.Symbol
-	depth      int // of member types that lead to each other
+	depth      int   // of member types that lead to each other
+	lookups    guard // of names
+	ancestors  guard // of walks over base classes
 }
 
 // local is a name in a function.
@@ -412,7 +414,9 @@ func (r *resolver) overridden(class, e *entity, depth int) *entity {
 	}
 	for _, b := range class.shape().bases {
 		if base := r.follow(b).of; base != nil && base != class && depth < deepest && above == nil {
-			above = r.overridden(base, e, depth+1)
+			above = r.ancestors.do(step{at: base, depth: depth}, func() *entity {
+				return r.overridden(base, e, depth+1)
+			})
 		}
 	}
 	if own != nil && (own.typed.has(isVirtual) || above != nil) {
