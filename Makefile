@@ -204,6 +204,11 @@ bench-budget: build ## measure how a query over its memory budget affects other 
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench budget -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
+.PHONY: bench-search
+bench-search: build ## measure text, semantic and hybrid search in Kubernetes or in REPO=dir
+	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
+	@go run ./bench search -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+
 .PHONY: drift
 drift: ## compare incremental with clean ingests over a history: MODULES=go:NAME REPO=dir; resumes
 	@go run ./bench drift -repo '$(REPO)' $(MODULES)

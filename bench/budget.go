@@ -125,28 +125,12 @@ func (b *budgetBench) findStarts(ctx context.Context) error {
 
 // measure lets all clients ask for callers.
 func (b *budgetBench) measure(ctx context.Context) (n neighbours, err error) {
-	var mu sync.Mutex
-	var group sync.WaitGroup
 	var all []float64
-	end := time.Now().Add(b.window)
-	for client := range b.clients {
-		group.Go(func() {
-			for i := client; time.Now().Before(end) && ctx.Err() == nil; i += b.clients {
-				began := time.Now()
-				_, err := b.client.Callers(ctx, &queryv1.CallersRequest{
-					Ref: codegraph.Ref(b.starts[i%len(b.starts)])})
-				ms := time.Since(began).Seconds() * 1e3
-				mu.Lock()
-				if all = append(all, ms); err != nil {
-					n.Failed++
-					fmt.Fprintln(b.log, "bench:", err)
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	group.Wait()
-	slices.Sort(all)
+	all, n.Failed = timeRequests(ctx, b.clients, b.window, b.log, func(i int) error {
+		_, err := b.client.Callers(ctx, &queryv1.CallersRequest{
+			Ref: codegraph.Ref(b.starts[i%len(b.starts)])})
+		return err
+	})
 	n.Ops, n.P50, n.P99 = len(all), drive.Quantile(all, 0.5), drive.Quantile(all, 0.99)
 	return n, ctx.Err()
 }
