@@ -24,6 +24,8 @@ type (
 	Walker = read.Walker
 	// Sharer is what a Source may be, too.
 	Sharer = read.Sharer
+	// NameSharer is an optional interface of a Source.
+	NameSharer = read.NameSharer
 	// Sharded is what a Source may be, too.
 	Sharded = read.Sharded
 	// Shard is one shard of a source.

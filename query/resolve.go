@@ -43,14 +43,14 @@ func (c *call) resolve(ctx context.Context, ref Ref) (*read.Vertex, error) {
 	if file, line, ok := splitPlace(text); ok {
 		found, err := c.atPlace(ctx, file, line, repo)
 		if err != nil || len(found) > 0 {
-			return c.single(text, found, err)
+			return c.single(ctx, text, found, err)
 		}
 	}
 	found, err := c.byName(ctx, text, repo)
 	if err == nil && len(found) == 0 {
 		return nil, c.notFound(ctx, text, repo)
 	}
-	return c.single(text, found, err)
+	return c.single(ctx, text, found, err)
 }
 
 // resolveID takes text as a symbol key or an id. Nil without error means that it is neither.
@@ -81,7 +81,11 @@ func (c *call) resolveID(ctx context.Context, text string) (*read.Vertex, error)
 }
 
 // single returns the only one of found, or says that there are several.
-func (c *call) single(text string, found []*read.Vertex, err error) (*read.Vertex, error) {
+func (c *call) single(ctx context.Context, text string, found []*read.Vertex, err error) (
+	*read.Vertex, error) {
+	if err == nil { // a scan that is short of memory drops properties
+		err = c.r.Fetch(ctx, found, false)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -113,9 +117,14 @@ func preferDefinitions(found []*read.Vertex) []*read.Vertex {
 }
 
 // byPlace orders vertices for people: repository, path, line, then key.
-func byPlace(a, b *read.Vertex) int {
-	return cmp.Or(cmp.Compare(a.Props.Repo, b.Props.Repo), cmp.Compare(a.Props.Path, b.Props.Path),
-		cmp.Compare(a.Props.Span.Line, b.Props.Span.Line), cmp.Compare(a.Props.Key, b.Props.Key))
+func byPlace(a, b *read.Vertex) int { return comparePlaces(a.Props, b.Props) }
+
+func comparePlaces(a, b *graph.Vertex) int {
+	if c := cmp.Or(cmp.Compare(a.Repo, b.Repo), strings.Compare(a.Path, b.Path),
+		cmp.Compare(a.Span.Line, b.Span.Line)); c != 0 {
+		return c
+	}
+	return strings.Compare(a.Key, b.Key)
 }
 
 // byName finds the vertices whose qualified name is text or ends in it. A whole qualified name

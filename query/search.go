@@ -83,8 +83,7 @@ func (c *call) search(ctx context.Context, req SearchRequest, repo graph.RepoID)
 	if err := c.cut(ctx, s.run(ctx, req.Mode)); err != nil {
 		return nil, err
 	}
-	found := s.best()
-	return found, c.r.Fetch(ctx, found, false)
+	return s.best(), nil
 }
 
 // nameSearch collects matches.
@@ -96,11 +95,13 @@ type nameSearch struct {
 	repo   graph.RepoID
 	limit  int
 	had    map[*read.Vertex]bool
-	found  []match
+	found  []match // includes the best limit matches so far
+	total  int     // all matches
+	worst  match   // the last that trim kept, once it has dropped any
 }
 
 type match struct {
-	*read.Vertex
+	*graph.Vertex
 	order int // the best match has the least
 }
 
@@ -133,10 +134,17 @@ func (s *nameSearch) run(ctx context.Context, mode SearchMode) error {
 			mode)
 	}
 	for _, p := range passes {
+		if p.mode == mode && mode != SearchCamel {
+			if done, err := s.sharedPass(ctx, p.spec, p.rank); done || err != nil {
+				return err
+			}
+		}
+	}
+	for _, p := range passes {
 		if mode != SearchAuto && mode != p.mode && p.mode != SearchExact || p.spec.Value == "" {
 			continue
 		}
-		if mode == SearchAuto && len(s.found) >= s.limit {
+		if mode == SearchAuto && s.total >= s.limit {
 			break
 		}
 		p.spec.Kinds, p.spec.Repo, p.spec.Limit = s.kinds, s.repo, maxSearchScan
@@ -151,63 +159,100 @@ func (s *nameSearch) pass(ctx context.Context, spec *graph.ScanSpec, rank int) e
 	parts := camel.Words(s.name)
 	return s.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 		for _, v := range batch {
-			if s.had[v] || s.outside(v) || !s.kinds.Allows(v.Props.Kind) {
+			if s.had[v] || s.outside(v.Props) || !s.kinds.Allows(v.Props.Kind) {
 				continue
 			}
 			if rank == rankCamel && !camelMatch(parts, camel.Words(v.Props.Name)) {
 				continue
 			}
 			s.had[v] = true
-			s.found = append(s.found, match{v, s.order(v, rank)})
+			s.add(v.Props, rank)
 		}
 		return nil
 	})
 }
 
+// sharedPass does the work of the exact pass and of one that includes it, without copying the
+// matches. It returns false if the source cannot do that.
+func (s *nameSearch) sharedPass(ctx context.Context, spec graph.ScanSpec, rank int) (bool, error) {
+	spec.Kinds, spec.Limit = s.kinds, maxSearchScan
+	matches, equal, ok, err := s.r.ShareNamed(ctx, &spec)
+	for i, v := range matches {
+		switch {
+		case s.repo != 0 && v.Repo != s.repo, s.outside(v), !s.kinds.Allows(v.Kind):
+		case i < equal:
+			s.add(v, rankFold)
+		default:
+			s.add(v, rank)
+		}
+	}
+	return ok, err
+}
+
 // outside tells whether v is not in a container that is called like s.within.
-func (s *nameSearch) outside(v *read.Vertex) bool {
+func (s *nameSearch) outside(v *graph.Vertex) bool {
 	if s.within == "" {
 		return false
 	}
-	full := strings.ToLower(read.QualifiedName(v.Props))
-	full = strings.TrimSuffix(strings.TrimSuffix(full, strings.ToLower(v.Props.Name)), ".")
+	full := strings.ToLower(read.QualifiedName(v))
+	full = strings.TrimSuffix(strings.TrimSuffix(full, strings.ToLower(v.Name)), ".")
 	return !HasNameSuffix(strings.TrimSuffix(full, "/"), s.within)
 }
 
 // order compares by rank, then puts definitions before files, exported ones and ones outside of
 // tests before others, short names before long ones.
-func (s *nameSearch) order(v *read.Vertex, rank int) int {
-	if rank == rankFold && v.Props.Name == s.name {
+func (s *nameSearch) order(v *graph.Vertex, rank int) int {
+	if rank == rankFold && v.Name == s.name {
 		rank = rankEqual
 	}
-	for _, worse := range []bool{placeKinds.Has(v.Props.Kind), v.Props.Has(graph.FlagTest),
-		!v.Props.Has(graph.FlagExported)} {
+	for _, worse := range []bool{placeKinds.Has(v.Kind), v.Has(graph.FlagTest),
+		!v.Has(graph.FlagExported)} {
 		rank *= 2
 		if worse {
 			rank++
 		}
 	}
-	return rank<<32 + len(v.Props.Name)
+	return rank<<32 + len(v.Name)
 }
 
-// best sorts what was found and cuts it at the limit.
-func (s *nameSearch) best() []*read.Vertex {
-	if cut := len(s.found) - s.limit; cut > 0 {
-		s.gap(GapLimit, uint64(cut), false, "only the best %d matches are listed", s.limit)
-		slices.SortFunc(s.found, func(a, b match) int { return cmp.Compare(a.order, b.order) })
-		last := s.found[s.limit-1].order // places are compared only of those that may be listed
-		s.found = slices.DeleteFunc(s.found, func(m match) bool { return m.order > last })
+func compareMatches(a, b match) int {
+	if a.order != b.order {
+		return cmp.Compare(a.order, b.order)
 	}
-	slices.SortFunc(s.found, func(a, b match) int {
-		if a.order != b.order {
-			return cmp.Compare(a.order, b.order)
-		}
-		return byPlace(a.Vertex, b.Vertex)
-	})
-	s.found = s.found[:min(len(s.found), s.limit)]
+	return comparePlaces(a.Vertex, b.Vertex)
+}
+
+// add counts a match, and keeps it if it may be among the best.
+func (s *nameSearch) add(v *graph.Vertex, rank int) {
+	s.total++
+	m := match{v, s.order(v, rank)}
+	if s.worst.Vertex != nil && compareMatches(m, s.worst) > 0 {
+		return
+	}
+	if s.found = append(s.found, m); len(s.found)/2 >= s.limit {
+		s.trim()
+	}
+}
+
+// trim sorts what was found and cuts it at the limit.
+func (s *nameSearch) trim() {
+	slices.SortFunc(s.found, compareMatches)
+	if len(s.found) > s.limit {
+		s.found, s.worst = s.found[:s.limit], s.found[s.limit-1]
+	}
+}
+
+// best returns the best matches and reports the others as a gap.
+func (s *nameSearch) best() []*read.Vertex {
+	if cut := s.total - s.limit; cut > 0 {
+		s.gap(GapLimit, uint64(cut), false, "only the best %d matches are listed", s.limit)
+	}
+	s.trim()
 	out := make([]*read.Vertex, len(s.found))
-	for i := range out {
-		out[i] = s.found[i].Vertex
+	for i, m := range s.found {
+		if out[i] = s.r.Vertex(m.ID); out[i].Props == nil {
+			s.r.SetProps(out[i], m.Vertex, false)
+		}
 	}
 	return out
 }

@@ -224,6 +224,7 @@ func (x *shape) searched(v *topology.View, views map[uint64]*View) error {
 				return err
 			}
 			var got, want []graph.VertexID
+			topology.SortNamed(found[i])
 			for _, n := range found[i] {
 				got = append(got, n.ID)
 			}

@@ -25,6 +25,7 @@ type Source struct {
 var _ interface {
 	query.Walker
 	query.Sharer
+	query.NameSharer
 } = (*Source)(nil)
 
 // Rows read all shards from their rows.
@@ -243,7 +244,6 @@ func (s *Source) judge(ctx context.Context, spec *graph.ScanSpec, found [][]topo
 		}
 		at := slices.IndexFunc(parts, func(p graph.ShardRange) bool { return p.Slots.Has(odd[i].Slot()) })
 		found[at] = append(found[at], topology.Named{ID: odd[i], Low: low})
-		topology.SortNamed(found[at])
 	}
 	return nil
 }
@@ -257,6 +257,7 @@ const page = 1024
 // pass looks up what was found in a shard and passes on what is asked for, up to the limit.
 func (s *Source) pass(ctx context.Context, spec *graph.ScanSpec, list []topology.Named,
 	yield func([]graph.Vertex) error) error {
+	topology.SortNamed(list)
 	left := spec.Limit
 	for part := range slices.Chunk(list, page) {
 		ids := make([]graph.VertexID, len(part))

@@ -369,11 +369,16 @@ func (r *Reader) scanned(found []graph.Vertex, doc bool, yield func([]*Vertex) e
 			}
 			batch = append(batch, v)
 		}
-		found = found[n:]
 		r.cost.VerticesRead += int64(len(batch))
 		if err := r.CheckMemory(); err != nil {
 			return err
 		}
+		if batch[0].Props == nil { // CheckMemory dropped them, and yield needs them
+			for i, v := range batch {
+				r.SetProps(v, &found[i], doc)
+			}
+		}
+		found = found[n:]
 		if err := yield(batch); err != nil {
 			return err
 		}

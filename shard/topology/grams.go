@@ -18,15 +18,6 @@ func (s *gramSet) add(strip int, text string) {
 	}
 }
 
-// may returns the strips that may hold a text; the others certainly do not.
-func (s *gramSet) may(text string) uint16 {
-	left := uint16(1<<strips - 1)
-	for i := 0; i+2 < len(text) && left != 0; i++ {
-		left &= s[gram(text[i:])]
-	}
-	return left
-}
-
 func gram(text string) uint32 {
 	const odd = 0x9E3779B1 // spreads the bits (Knuth, The Art of Computer Programming 3, 6.4)
 	return (uint32(text[0]) | uint32(text[1])<<8 | uint32(text[2])<<16) * odd / (1 << 32 / grams)

@@ -15,6 +15,8 @@ const (
 	// names it looks at: beyond that the index of the rows is the shorter way.
 	maxOdd   = 256
 	maxNames = 32 << 20
+	// maxGrams is how many runs of a text are looked up; more would exclude few further strips.
+	maxGrams = 8
 )
 
 // Named is a vertex that a search by name has found.
@@ -34,7 +36,7 @@ func SortNamed(list []Named) {
 }
 
 // Search finds the vertices that a scan of the index of names in lower case would, before it looks
-// at repositories: for each of Shards. Of the vertices in odd only the rows can
+// at repositories: for each of Shards, unsorted. Of the vertices in odd only the rows can
 // tell. False: the index is to be scanned.
 func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.VertexID, ok bool) {
 	text := spec.Value
@@ -49,16 +51,18 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 	}
 	s, names := search{v, text, rarest(text), spec.Kinds}, 0
 	found = make([][]Named, len(v.parts))
+	var list []candidate
 	for i, p := range v.parts {
 		v.t.mu.RLock()
 		own := p.own // it only grows; the view has no blocks for what is newer
 		v.t.mu.RUnlock()
-		for _, n := range own {
-			if int(n) >= len(v.blocks) || v.blocks[n] == nil {
-				continue
+		list = v.candidates(list[:0], own, text)
+		for _, c := range list {
+			n := c.number
+			if c.marked != 0 {
+				odd = v.odd(odd, n)
 			}
-			odd = v.odd(odd, n)
-			for may := v.blocks[n].grams.may(text); may != 0; may &= may - 1 {
+			for may := c.strips; may != 0; may &= may - 1 {
 				from, to := v.blocks[n].strip(bits.TrailingZeros16(may))
 				found[i] = s.within(found[i], n, from, to)
 				names += to - from
@@ -67,7 +71,6 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 		if len(odd) > maxOdd || names > maxNames {
 			return nil, nil, false
 		}
-		SortNamed(found[i])
 	}
 	for n := range v.touched {
 		odd = append(odd, v.id(n))
@@ -75,12 +78,40 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 	return found, odd, len(odd) <= maxOdd
 }
 
+// candidate says where to search in a block.
+type candidate struct {
+	block  *block
+	number uint32
+	strips uint16 // that may have the text
+	marked uint64 // not zero if it has marked vertices
+}
+
+// candidates appends the view's blocks among some. Each read of a block misses the cache, so the
+// loops do not branch on what they read, which lets the misses overlap.
+func (v *View) candidates(out []candidate, numbers []uint32, text string) []candidate {
+	out = slices.Grow(out, len(numbers))
+	for _, n := range numbers {
+		if int(n) < len(v.blocks) && v.blocks[n] != nil {
+			out = append(out, candidate{block: v.blocks[n], number: n, strips: 1<<strips - 1})
+		}
+	}
+	for at := range min(len(text)-2, maxGrams) {
+		g := gram(text[len(text)-3-at:]) // names differ most at their ends
+		for i := range out {
+			out[i].strips &= out[i].block.grams[g]
+		}
+	}
+	for i := range out {
+		for _, word := range &out[i].block.rows {
+			out[i].marked |= word
+		}
+	}
+	return out
+}
+
 // odd appends the marked vertices of a block.
 func (v *View) odd(out []graph.VertexID, n uint32) []graph.VertexID {
 	b := v.blocks[n]
-	if b.rows == [len(b.rows)]uint64{} {
-		return out
-	}
 	for place := range uint32(blockSize) {
 		if _, touched := v.touched[n*blockSize+place]; b.apart(place) && !touched {
 			out = append(out, v.ids[n][place])
