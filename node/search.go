@@ -3,6 +3,8 @@ package node
 import (
 	"cmp"
 	"context"
+	"runtime"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -13,6 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/internal/shardsearch"
 	"github.com/codegraphdb/codegraph/node/embedding"
 	"github.com/codegraphdb/codegraph/node/reads"
+	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/shard"
 	"github.com/codegraphdb/codegraph/shard/index"
 )
@@ -74,14 +77,35 @@ func (b *searchBackend) Broadcast(ctx context.Context, req *shardsearch.Request)
 	shards := b.src.shards.Shards
 	out := make([]*shardsearch.Response, len(shards))
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(sideBySide)
-	for i := range shards {
+	var next atomic.Int64
+	for range min(b.workers(), len(shards)) {
 		g.Go(func() (err error) {
-			out[i], err = b.send(ctx, &shards[i], req)
+			for err == nil {
+				i := int(next.Add(1)) - 1
+				if i >= len(shards) {
+					break
+				}
+				out[i], err = b.send(ctx, &shards[i], req)
+			}
 			return err
 		})
 	}
 	return out, g.Wait()
+}
+
+// workers returns how many shards to search at a time. More than one per core helps only if some
+// have to wait, and each has to grow a new stack.
+func (b *searchBackend) workers() int {
+	for _, d := range b.src.shards.Shards {
+		r := b.src.node.ownReplica(d.ID)
+		if r == nil || b.src.view.By != views.Any {
+			return sideBySide
+		}
+		if applied, _ := r.State().Applied(); applied < b.src.view.MinAppliedOf(d.ID) {
+			return sideBySide
+		}
+	}
+	return min(runtime.GOMAXPROCS(0), sideBySide)
 }
 
 // Send implements search.Backend.

@@ -29,7 +29,7 @@ func excerpt(d *document.Document, span graph.Span, last uint32, size int) Sourc
 	if d == nil {
 		return SourceText{}
 	}
-	lines := d.Lines(span.Line, min(last, span.EndLine))
+	lines := d.Excerpt(span.Line, min(last, span.EndLine))
 	if lines == "" {
 		return SourceText{}
 	}

@@ -8,7 +8,7 @@ import (
 
 // made returns the vertex that Cypher made, if there is one.
 func (v *View) made(id graph.VertexID) ([]*graph.Vertex, error) {
-	if v.kinds[graph.RowMade] == 0 {
+	if !v.kinds[graph.RowMade] {
 		return nil, nil
 	}
 	r := &v.rows
@@ -45,7 +45,7 @@ func (v *View) Made(id graph.VertexID) (m *graph.Vertex, at graph.Timestamp, err
 
 // overlay lays over a vertex what Cypher gave it. What is not there gets nothing.
 func (v *View) overlay(m *graph.Vertex) error {
-	if m.Kind == graph.KindNone || v.kinds[graph.RowOverlay] == 0 || graph.IsMade(m.Key) {
+	if m.Kind == graph.KindNone || !v.kinds[graph.RowOverlay] || graph.IsMade(m.Key) {
 		return nil
 	}
 	r := &v.rows
@@ -68,7 +68,7 @@ func (v *View) overlay(m *graph.Vertex) error {
 // attached makes an ExternalSymbol of a vertex at which an edge made by Cypher ends and that is not
 // there: an import has taken it away (1.9).
 func (v *View) attached(m *graph.Vertex) error {
-	if v.kinds[graph.RowHalf] == 0 {
+	if !v.kinds[graph.RowHalf] {
 		return nil
 	}
 	r := &v.rows
@@ -90,7 +90,7 @@ func (v *View) attached(m *graph.Vertex) error {
 
 // halves reads the edges that Cypher made at a vertex.
 func (x *expander) halves(ctx context.Context, id graph.VertexID) error {
-	if x.v.kinds[graph.RowHalf] == 0 {
+	if !x.v.kinds[graph.RowHalf] {
 		return nil
 	}
 	r := &x.v.rows
@@ -123,7 +123,7 @@ func (x *expander) halves(ctx context.Context, id graph.VertexID) error {
 
 // overlays lays over ingested edges what Cypher gave them.
 func (x *expander) overlays(id graph.VertexID, edges []graph.HalfEdge) error {
-	if x.v.kinds[graph.RowOverlay] == 0 || len(edges) == 0 {
+	if !x.v.kinds[graph.RowOverlay] || len(edges) == 0 {
 		return nil
 	}
 	type end struct {
@@ -164,7 +164,7 @@ func (x *expander) overlays(id graph.VertexID, edges []graph.HalfEdge) error {
 // their holders have ended, or has them resolved; then it opens another view. Snapshot reads do not
 // ask: no transaction commits at or below a closed timestamp.
 func (v *View) Locks(ids []graph.VertexID, edges bool) ([]graph.Lock, error) {
-	if v.kinds[graph.RowLock] == 0 {
+	if !v.kinds[graph.RowLock] {
 		return nil, nil
 	}
 	var out []graph.Lock
@@ -188,7 +188,7 @@ func (v *View) Locks(ids []graph.VertexID, edges bool) ([]graph.Lock, error) {
 
 // AllLocks is Locks for reads of an index: what is being written anywhere in the shard.
 func (v *View) AllLocks() ([]graph.Lock, error) {
-	if v.kinds[graph.RowLock] == 0 {
+	if !v.kinds[graph.RowLock] {
 		return nil, nil
 	}
 	var out []graph.Lock

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"encoding/binary"
+	"iter"
 	"maps"
 	"slices"
 
@@ -159,12 +160,15 @@ func (st *state) load(key, v []byte) error {
 	return err
 }
 
-func decodeKinds(v []byte) map[byte]int64 {
-	kinds := map[byte]int64{}
-	for ; len(v) >= 9; v = v[9:] {
-		kinds[v[0]] = int64(binary.BigEndian.Uint64(v[1:]))
+func decodeKinds(v []byte) map[byte]int64 { return maps.Collect(kindCounts(v)) }
+
+// kindCounts yields the number of rows of each kind from the value of keyKinds.
+func kindCounts(value []byte) iter.Seq2[byte, int64] {
+	return func(yield func(byte, int64) bool) {
+		for v := value; len(v) >= 9 && yield(v[0], int64(binary.BigEndian.Uint64(v[1:]))); {
+			v = v[9:]
+		}
 	}
-	return kinds
 }
 
 func (p position) encode() []byte {

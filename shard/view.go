@@ -27,8 +27,8 @@ type View struct {
 	lastVis bool
 	buf     [1 + idLen]byte
 	rows    rowIter
-	index   *rowIter       // for scans; made when needed
-	kinds   map[byte]int64 // rows per kind, so that nobody looks for what is not there
+	index   *rowIter  // for scans; made when needed
+	kinds   [256]bool // whether there are rows of a kind
 }
 
 // View opens a view. At must not be below the last safepoint of garbage collection, unless it is
@@ -81,7 +81,9 @@ func (v *View) open() error {
 		if err != nil {
 			return v.wrap(err)
 		}
-		v.kinds = decodeKinds(b)
+		for kind, rows := range kindCounts(b) {
+			v.kinds[kind] = rows != 0
+		}
 	}
 	return v.rows.it.Error()
 }

@@ -63,7 +63,7 @@ func (a *applier) tell() {
 func (v *View) Versions(ctx context.Context,
 	yield func(id graph.VertexID, version graph.Timestamp)) error {
 	for _, kind := range ofVertices {
-		if v.kinds[kind] == 0 {
+		if !v.kinds[kind] {
 			continue
 		}
 		it, err := v.rows.it.Clone(pebble.CloneOptions{IterOptions: &pebble.IterOptions{

@@ -114,6 +114,30 @@ func (d *Document) Lines(first, last uint32) string {
 	return d.Source[d.lines[first-1]:d.lines[min(max(first, last), count)]]
 }
 
+// Excerpt is Lines for a caller that needs few ranges: it does not index every line.
+func (d *Document) Excerpt(first, last uint32) string {
+	if first == 0 {
+		return ""
+	}
+	text := skipLines(d.Source, first-1)
+	return text[:len(text)-len(skipLines(text, max(first, last)-first+1))]
+}
+
+func skipLines(text string, n uint32) string {
+	const chunk = 1024 // counting is much faster than finding each line break
+	for len(text) > chunk {
+		breaks := uint32(strings.Count(text[:chunk], "\n"))
+		if breaks >= n {
+			break
+		}
+		text, n = text[chunk:], n-breaks
+	}
+	for ; n > 0 && text != ""; n-- {
+		_, text, _ = strings.Cut(text, "\n")
+	}
+	return text
+}
+
 // Body returns the part of a symbol's definition that is indexed.
 func (d *Document) Body(s *Symbol) string { return Clip(d.Lines(s.Line, s.EndLine), maxBody) }
 

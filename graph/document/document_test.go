@@ -3,6 +3,7 @@ package document
 import (
 	"encoding/hex"
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -41,6 +42,39 @@ func TestStoredFormat(t *testing.T) {
 	}
 	if err := got.Decode('Y', []byte{2}); !graph.IsKind(err, graph.KindUnsupported) {
 		t.Errorf("a newer format: %v", err)
+	}
+}
+
+func TestExcerptEqualsLines(t *testing.T) {
+	for _, width := range []int{0, 63, 100, 1023, 1024, 3000} {
+		for _, end := range []string{"", "no line break"} {
+			d := &Document{}
+			for i := range 40 {
+				d.Source += strings.Repeat(string(rune('A'+i)), width) + "\n"
+			}
+			d.Source += end
+			for first := range uint32(44) {
+				for _, last := range []uint32{0, first, first + 2, first + 20, 1<<32 - 1} {
+					if d.Excerpt(first, last) != d.Lines(first, last) {
+						t.Fatalf("width %d: lines %d to %d differ", width, first, last)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestDecodeCopiesSource(t *testing.T) {
+	for _, source := range []string{"x", strings.Repeat("compressible ", 100)} {
+		rows, err := (&Document{Source: source}).Rows(Ref{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var d Document
+		err = d.Decode(graph.RowSource, rows[1].Value)
+		if clear(rows[1].Value); err != nil || d.Source != source {
+			t.Errorf("got %q, %v", d.Source, err)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package document
 import (
 	"encoding/binary"
 	"slices"
+	"unsafe"
 
 	"github.com/minio/minlz"
 
@@ -171,14 +172,15 @@ func (d *Document) decodeSymbols(in *wire.Decoder) {
 
 func (d *Document) decodeSource(in *wire.Decoder) {
 	packed := in.Take(uint64(len(in.B)))
-	if size, err := minlz.DecodedLen(packed); err != nil || size > MaxSource {
+	size, err := minlz.DecodedLen(packed)
+	if err != nil || size > MaxSource {
 		in.Fail()
 		return
 	}
-	text, err := minlz.Decode(nil, packed)
+	text, err := minlz.Decode(make([]byte, size), packed)
 	if err != nil {
 		in.Fail()
 		return
 	}
-	d.Source, d.lines = string(text), nil
+	d.Source, d.lines = unsafe.String(unsafe.SliceData(text), len(text)), nil // ours alone
 }

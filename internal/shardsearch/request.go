@@ -1,6 +1,8 @@
 package shardsearch
 
 import (
+	"sync/atomic"
+
 	"github.com/codegraphdb/codegraph/fulltext"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/document"
@@ -55,6 +57,8 @@ type Request struct {
 	K        int
 	Accuracy Accuracy
 	Filter   Filter
+	// Compiled, if set, is where the first local shard leaves its compiled query for the others.
+	Compiled *atomic.Value
 
 	Document document.Ref
 	Section  byte

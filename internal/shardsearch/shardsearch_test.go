@@ -16,7 +16,7 @@ func samples() (*Request, *Response) {
 	filter := Filter{6, 7, []string{"go"}, []string{"a", "b"}, map[graph.VertexID]bool{{8}: true}}
 	symbol := &Symbol{graph.VertexID{1}, graph.Method, 2, 3, 4, "n", "c", &File{ref, 6, "p"}}
 	return &Request{OpRank, Model{"m", 2}, []string{"t"}, stats, []int8{-1, 1}, 9, AccuracyExact,
-			filter, ref, 'S', 10},
+			filter, nil, ref, 'S', 10},
 		&Response{true, stats, []Candidate{{symbol, 7, 8, -9, true}}, 10, true, 11, []byte{12}, 13}
 }
 

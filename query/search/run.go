@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/codegraphdb/codegraph/fulltext"
 	"github.com/codegraphdb/codegraph/graph"
@@ -96,7 +97,7 @@ func prepare(ctx context.Context, b Backend, q *Query) (req *shardsearch.Request
 	if slices.ContainsFunc(codes, func(c int8) bool { return c != 0 }) {
 		req.Vector = codes
 	}
-	req.Op, req.Filter = shardsearch.OpRank, q.Filter
+	req.Op, req.Filter, req.Compiled = shardsearch.OpRank, q.Filter, &atomic.Value{}
 	return req, nil
 }
 
