@@ -191,8 +191,9 @@ train-embed: ## retrain the built-in embedding model (needs python3, npm, mvn, c
 	@scripts/train-embed.sh '$(or $(SEARCH_EVAL),../shared/search-eval)'
 
 .PHONY: test-embed-server
-test-embed-server: ## test package embed against a real llama-server and the Model2Vec library
-	scripts/with-embed-server.sh go test -tags embedserver -count=1 -run TestReal -v ./embed
+test-embed-server: build ## test embeddings against a real llama-server and the Model2Vec library
+	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-embed-server.sh \
+		go test -tags embedserver -count=1 -run TestReal -v ./embed ./cmd/cgctl
 
 .PHONY: bench-watch
 bench-watch: build ## from a save to a strong read that sees it, in Kubernetes or in REPO=dir

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -90,6 +91,8 @@ func (a *app) search(cmd *cobra.Command, flags *searchFlags, text string) error 
 	switch {
 	case err != nil:
 		return err
+	case !utf8.ValidString(text):
+		return invalid("the search text is not valid UTF-8")
 	case mode != "" && ranking == 0 && !byName:
 		return invalid("unknown search mode %q", flags.mode).
 			WithRemedy("use hybrid, text, semantic, name, exact, prefix, camel or substring")
@@ -142,6 +145,14 @@ func (a *app) rankedSearch(ctx context.Context, c *codegraph.Client,
 	}
 	if err := a.print(resp, func() *table { return matchTable(resp) }); err != nil {
 		return err
+	}
+	if f := req.GetFilter(); len(resp.GetSymbols()) == 0 {
+		if len(f.GetLanguages()) > 0 {
+			a.note("no match with --lang: `cgctl version` lists the language names")
+		}
+		if len(f.GetPaths()) > 0 {
+			a.note("no match with --path: paths start at the repository's root")
+		}
 	}
 	return a.trailer(len(resp.GetSymbols()), "symbol", resp.GetTrailer())
 }

@@ -393,6 +393,7 @@ func serve(t *testing.T, n *fakeNode, f ingestv1.IngestServiceServer) string {
 	}
 	s := grpc.NewServer()
 	queryv1.RegisterQueryServiceServer(s, n)
+	queryv1.RegisterSearchServiceServer(s, fakeSearch{})
 	adminv1.RegisterAdminServiceServer(s, n)
 	adminv1.RegisterJobServiceServer(s, fakeJobs{})
 	longrunningpb.RegisterOperationsServer(s, &fakeOperations{})
