@@ -189,7 +189,8 @@ func newCommand(kind string) Command {
 		&CommitImport{}, &AbortImport{}, &Expire{}, &OutcomeDone{}, &ExtendWindow{}, &AddPin{},
 		&RemovePin{}, &AdvanceSafepoint{}, &StartOperator{}, &AdvanceOperator{},
 		&CancelOperator{}, &EnableTransactions{},
-		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}, &SetModel{}} {
+		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}, &SetModel{},
+		&SetPolicy{}, &PreferLeader{}} {
 		if c.Kind() == kind {
 			return c
 		}

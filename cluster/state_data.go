@@ -34,6 +34,7 @@ type data struct {
 	rf        int
 	version   Version // zero stands for VersionBase
 	embedding Embedding
+	policy    Policy
 	shards    Map
 	time      timeline
 	lastRepo  graph.RepoID

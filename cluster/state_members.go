@@ -109,6 +109,7 @@ func (c *ForgetNode) apply(d *data) (any, error) {
 			desc.Learners = without(desc.Learners, old)
 		})
 	}
+	d.policy.setRole(c.ID, RoleActive)
 	from := max(0, len(d.forgotten)+1-keptForgotten)
 	d.forgotten = append(slices.Clone(d.forgotten[from:]), c.ID)
 	return NoResult{}, nil

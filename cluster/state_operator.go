@@ -73,6 +73,8 @@ type StartOperator struct {
 	Old       uint64 `json:"old,omitempty"`
 	Reason    string `json:"reason,omitempty"` // of one that the cluster starts by itself
 	NowMillis int64  `json:"now"`
+	// Epoch is that of the group when the planner chose this step. It needs VersionPlacement.
+	Epoch uint64 `json:"epoch,omitempty"`
 }
 
 // AdvanceOperator says that an operator's step is finished. Saying it again is harmless.
@@ -188,6 +190,12 @@ func (c *StartOperator) apply(d *data) (any, error) {
 	if c.Old != 0 && c.Old != o.Old.Incarnation {
 		return nil, conflict("the replica of %s on node %q is not incarnation %d any more, but %d",
 			GroupName(o.Shard), o.From, c.Old, o.Old.Incarnation)
+	}
+	if c.Epoch != 0 && (c.Epoch != desc.Epoch || d.policy.Mode == RebalancePaused) {
+		return nil, conflict("the plan for %s is out of date", GroupName(o.Shard))
+	}
+	if c.Reason == "" && c.Node != c.From {
+		d.pin(c.Shard)
 	}
 	d.operators.Open = append(slices.Clone(d.operators.Open), o)
 	return OperatorResult{*o}, nil

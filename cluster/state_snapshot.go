@@ -40,6 +40,7 @@ type stored struct {
 	// The fields below are empty at VersionBase, whose nodes refuse fields that they do not know.
 	Version   Version   `json:"version,omitempty"`
 	Embedding Embedding `json:"embedding,omitzero"`
+	Policy    Policy    `json:"policy,omitzero"`
 }
 
 // storedMembers is members in a snapshot.
@@ -58,7 +59,7 @@ func (s *Snapshot) Encode() ([]byte, error) {
 		Horizon: d.horizon, storedMembers: storedMembers{d.nodes, d.meta, d.forgotten},
 		Repos: d.sortedRepos(), Claims: d.sortedClaims(),
 		Imports: d.imports, Ended: d.ended, Pending: d.pending, Tail: d.tail, Required: d.required,
-		Version: d.version, Embedding: d.embedding,
+		Version: d.version, Embedding: d.embedding, Policy: d.policy,
 	})
 	if err != nil {
 		return nil, graph.Errorf("cluster.Encode", graph.KindInternal, "%w", err)
@@ -101,10 +102,10 @@ func decodeSnapshot(b []byte) (*data, error) {
 		horizon: st.Horizon, members: members{st.Nodes, st.Meta, st.Forgotten},
 		imports: st.Imports, ended: st.Ended,
 		pending: st.Pending, tail: st.Tail, required: st.Required, version: st.Version,
-		embedding: st.Embedding,
-		repos:     map[graph.RepoID]*Repository{},
-		names:     map[string]graph.RepoID{},
-		claims:    map[Package]Claim{},
+		embedding: st.Embedding, policy: st.Policy,
+		repos:  map[graph.RepoID]*Repository{},
+		names:  map[string]graph.RepoID{},
+		claims: map[Package]Claim{},
 	}
 	for _, c := range st.Claims {
 		d.claims[c.Package] = c

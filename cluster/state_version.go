@@ -16,6 +16,8 @@ const (
 	VersionBase Version = 1
 	// VersionSearch adds search documents (symbols, source text, vectors) and embedding models.
 	VersionSearch Version = 2
+	// VersionPlacement adds the placement policy. It is part of the same release.
+	VersionPlacement = VersionSearch
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = VersionSearch
@@ -57,7 +59,13 @@ func (c *Finalize) apply(d *data) (any, error) {
 				WithRemedy("run `cgctl upgrade finalize` again")
 		}
 	}
+	before := d.version
 	d.version = c.Version
+	for _, s := range d.shards.Shards {
+		if before < VersionPlacement && s.Epoch > 1 { // it may have been placed by hand
+			d.pin(s.ID)
+		}
+	}
 	return NoResult{}, nil
 }
 

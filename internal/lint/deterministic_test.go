@@ -10,7 +10,8 @@ import (
 // plans and the model itself. The state machine of the meta group is cluster/state*.go.
 func deterministicDirs() []string {
 	return []string{"graph", "graph/camel", "graph/wire", "shard", "shard/mvcc", "txn",
-		"cluster/jobs", "query/ast", "query/parse",
+		"cluster/jobs",
+		"cluster/placement", "graph/document", "query/ast", "query/parse",
 		"query/check", "query/plan", "query/value", "query/temporal"}
 }
 

@@ -97,6 +97,7 @@ const layers = `
 2 | api/...                               < api/...
 2 | graph api/...                         < api
 2 | graph embed vector                    < internal/vectorize
+2 | cluster                               < cluster/placement
 
 3 | graph api api/...                     < node/transport
 3 | graph cluster raftlog                 < node/host
@@ -125,9 +126,11 @@ const layers = `
     cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
-    graph/document internal/shardsearch shard/index query/search node/embedding < node
+    graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
+    < node
 3 | graph api api/... graph/document embed internal/vectorize < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
+3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
 4 | codegraph graph api api/...           < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
