@@ -52,7 +52,7 @@ func newStoppedRig(t *testing.T, nodes int) *rig {
 	t.Helper()
 	c, err := localcluster.New(filepath.Join(t.TempDir(), "cluster"), localcluster.Options{
 		Nodes: nodes, Name: "chaos", TLS: true, Binary: filepath.Join(programs, "codegraphd"),
-		Args: []string{"--cache-size=32MiB"}})
+		Args: []string{"--cache-size=32MiB", "--rebalance-interval=0"}}) // tests place replicas
 	if err != nil {
 		t.Fatal(err)
 	}

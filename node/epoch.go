@@ -51,3 +51,15 @@ func (n *Node) notLeader(op string, r *group.Replica) error {
 	}
 	return group.NotLeader(op, r.Leader(), "shard %d: this node does not lead it", r.Desc().ID)
 }
+
+// retryLagging makes the refusal of an epoch retryable. The caller has the epoch from its own map,
+// so it is the receiver's map that is behind, as it is while the receiver's meta replica moves.
+func retryLagging(err error) error {
+	if graph.IsKind(err, graph.KindStaleEpoch) {
+		return graph.Errorf("node.peer", graph.KindUnavailable, "the peer's shard map is behind: %v", err)
+	}
+	return err
+}
+
+// fromReplica converts the status of a read that this node routed by its own map.
+func fromReplica(err error) error { return retryLagging(fromPeer(err)) }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -126,6 +127,10 @@ var (
 		"Times that a shard's search index was built or brought up to date.")
 	figIndexEvictions = counter("codegraph_search_index_evictions_total",
 		"Shard indexes dropped to stay within search-cache-size.")
+	figUnavailable = gauge("codegraph_shard_unavailable",
+		"1 if gossip sees no quorum of the shard, or its replica on this node knows no leader.", "shard")
+	figUnderReplicated = gauge("codegraph_shard_under_replicated",
+		"1 if gossip sees fewer of the shard's voters than the replication factor.", "shard")
 )
 
 // Describe implements prometheus.Collector.
@@ -158,8 +163,24 @@ func (c *nodeCollector) Collect(ch chan<- prometheus.Metric) {
 	send(figIndexBytes, float64(index.Bytes))
 	send(figIndexLoads, float64(index.Loads))
 	send(figIndexEvictions, float64(index.Evictions))
+	c.collectAvailability(send)
 	c.collectReplicas(send)
 	c.collectIntegrity(send)
+}
+
+func (c *nodeCollector) collectAvailability(send func(figure, float64, ...string)) {
+	snap := c.node.meta.state.Snapshot()
+	for _, d := range snap.Map().Shards {
+		alive, id, local := 0, strconv.FormatUint(d.ID, 10), c.node.ownReplica(d.ID)
+		for _, r := range d.Replicas {
+			if c.node.alive(r.Node) {
+				alive++
+			}
+		}
+		leaderless := local != nil && local.Leader() == ""
+		send(figUnavailable, truth(2*alive <= len(d.Replicas) || leaderless), id)
+		send(figUnderReplicated, truth(alive < snap.ReplicationFactor()), id)
+	}
 }
 
 func (c *nodeCollector) collectReplicas(send func(figure, float64, ...string)) {

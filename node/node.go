@@ -59,6 +59,8 @@ type Node struct {
 	index    *index.Cache
 	models   *embedding.Registry
 
+	outages  outages
+	lagging  atomic.Pointer[string] // why the replicas are not ready yet; nil before the first check
 	draining atomic.Bool
 	current  atomic.Bool // knows what the cluster had committed when this node started
 	fatalErr chan error  // at most one error that ends the process
@@ -300,6 +302,8 @@ func (n *Node) run(ctx context.Context) {
 	n.tasks.Go(func() { n.servers.closed.Run(ctx) })
 	n.tasks.Go(func() { n.runImports(ctx) })
 	n.tasks.Go(func() { n.runMembership(ctx) })
+	n.tasks.Go(func() { n.awaitReplicas(ctx) })
+	n.tasks.Go(func() { n.runPlacement(ctx) })
 	n.tasks.Go(func() { n.runBalance(ctx) })
 	n.tasks.Go(func() { n.groups.Watch(ctx) })
 	n.tasks.Go(func() { n.meta.Watch(ctx, group.Bounds{}) })
@@ -332,7 +336,8 @@ func (n *Node) runBalance(ctx context.Context) {
 			return
 		case <-tick.C:
 			if !n.draining.Load() {
-				n.groups.Balance(ctx, n.alive)
+				n.groups.Balance(ctx, n.mayLead)
+				n.shedLeadership(ctx)
 			}
 		}
 	}

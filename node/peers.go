@@ -3,10 +3,12 @@ package node
 import (
 	"crypto/tls"
 	"sync"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
@@ -84,6 +86,9 @@ func dialPeer(addr string, t *tls.Config, more ...grpc.DialOption) (*grpc.Client
 		creds = credentials.NewTLS(t)
 	}
 	opts := append(more, grpc.WithTransportCredentials(creds),
+		grpc.WithNoProxy(), // as the Raft transport
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second,
+			Timeout: 10 * time.Second}),
 		grpc.WithConnectParams(connectParams()),
 		grpc.WithStaticStreamWindowSize(transport.StreamWindow),
 		grpc.WithStaticConnWindowSize(transport.ConnWindow),

@@ -67,6 +67,11 @@ func (n *Node) judge() (here, elsewhere []string) {
 			elsewhere = append(elsewhere, p)
 		}
 	}
+	if lag := n.lagging.Load(); lag == nil && len(here) == 0 {
+		here = append(here, "checking whether the replicas have caught up")
+	} else if lag != nil && *lag != "" {
+		here = append(here, *lag)
+	}
 	if len(here) == 0 {
 		n.meta.complete.Store(true)
 	}

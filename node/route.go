@@ -179,6 +179,9 @@ func (n *Node) writeShard(ctx context.Context, req *peerv1.WriteShardRequest) (u
 	err := n.toLeader(ctx, d.ID, members, func(ctx context.Context, node string) error {
 		var err error
 		index, err = n.writeShardAt(ctx, node, req)
+		if req.GetEpoch() != 0 && req.GetEpoch() <= d.Epoch {
+			return retryLagging(err)
+		}
 		return err
 	})
 	return index, err

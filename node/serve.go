@@ -54,6 +54,7 @@ func (n *Node) serve() {
 		&queries.SearchServer{Queries: n.servers.queries})
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
+	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
 	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.servers.txns))

@@ -12,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/jobs"
+	"github.com/codegraphdb/codegraph/node/rebalance"
 )
 
 // adminServer shows the cluster.
@@ -27,7 +28,8 @@ const askNode = 3 * time.Second
 func (s *adminServer) Status(ctx context.Context, _ *adminv1.StatusRequest) (
 	*adminv1.StatusResponse, error) {
 	n := s.node
-	snap := n.meta.state.Snapshot()
+	survey := n.settledSurvey(ctx)
+	snap := survey.State
 	resp := &adminv1.StatusResponse{ClusterId: snap.ClusterID(), ClusterName: n.opts.ClusterName,
 		NodeId: n.id(), Version: n.opts.Version, MetaLeader: n.meta.leader(),
 		Shards: uint32(len(snap.Map().Shards)), Repositories: uint32(len(snap.Repositories())),
@@ -39,12 +41,16 @@ func (s *adminServer) Status(ctx context.Context, _ *adminv1.StatusRequest) (
 			resp.NodesAlive++
 		}
 	}
-	for _, states := range s.ask(ctx, false) {
-		for _, st := range states.resp.GetReplicas() {
-			if st.GetLeader() {
-				resp.ShardsWithLeader++
-			}
+	resp.UnavailableShards, resp.UnderReplicatedShards = survey.Health()
+	for _, d := range snap.Map().Shards {
+		if !slices.Contains(resp.UnavailableShards, d.ID) {
+			resp.ShardsWithLeader++
 		}
+	}
+	if len(resp.UnavailableShards) > 0 {
+		resp.Ready = false
+		resp.Problems = append(resp.Problems,
+			"unavailable: "+rebalance.GroupNames(resp.UnavailableShards))
 	}
 	return resp, nil
 }

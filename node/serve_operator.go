@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
@@ -13,6 +15,22 @@ import (
 // ChangeReplicas implements AdminService.
 func (s *adminServer) ChangeReplicas(ctx context.Context, req *adminv1.ChangeReplicasRequest) (
 	*adminv1.ChangeReplicasResponse, error) {
+	cmd, err := operatorCommand(req)
+	if err != nil {
+		return nil, err
+	}
+	data, err := s.node.proposeMeta(ctx, cmd)
+	if o := s.node.plannedInstead(ctx, cmd, err); o != nil {
+		return &adminv1.ChangeReplicasResponse{Operator: operators.Out(o)}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	res, err := cluster.DecodeResult[cluster.OperatorResult](data)
+	return &adminv1.ChangeReplicasResponse{Operator: operators.Out(&res.Operator)}, err
+}
+
+func operatorCommand(req *adminv1.ChangeReplicasRequest) (*cluster.StartOperator, error) {
 	kind, ok := operators.Changes[req.GetChange()]
 	if !ok {
 		return nil, graph.Errorf("admin.ChangeReplicas", graph.KindInvalid, "unknown change %v",
@@ -22,14 +40,30 @@ func (s *adminServer) ChangeReplicas(ctx context.Context, req *adminv1.ChangeRep
 		return nil, graph.Errorf("admin.ChangeReplicas", graph.KindInvalid,
 			"shard %d, meta group %v: specify exactly one", req.GetShardId(), req.GetMetaGroup())
 	}
-	data, err := s.node.proposeMeta(ctx, &cluster.StartOperator{ID: req.GetId(), Op: kind,
-		Shard: req.GetShardId(), Node: req.GetNodeId(), From: req.GetFromNodeId(),
-		NowMillis: nowMillis()})
-	if err != nil {
-		return nil, err
+	return &cluster.StartOperator{ID: req.GetId(), Op: kind, Shard: req.GetShardId(),
+		Node: req.GetNodeId(), From: req.GetFromNodeId(), NowMillis: nowMillis()}, nil
+}
+
+// plannedInstead returns the planner's operator if a request was refused only because the planner
+// had already made the same change. Scripts that replace a wiped node by hand thus keep working.
+func (n *Node) plannedInstead(ctx context.Context, c *cluster.StartOperator,
+	refusal error) *cluster.Operator {
+	kind := graph.KindOf(refusal)
+	if kind != graph.KindConflict && kind != graph.KindNotFound || n.waitReadIndex(ctx) != nil {
+		return nil
 	}
-	res, err := cluster.DecodeResult[cluster.OperatorResult](data)
-	return &adminv1.ChangeReplicasResponse{Operator: operators.Out(&res.Operator)}, err
+	open, ended := n.meta.state.Snapshot().Operators()
+	for _, o := range slices.Backward(slices.Concat(ended, open)) {
+		if o.Shard != c.Shard {
+			continue
+		}
+		if strings.HasPrefix(o.ID, operators.PlannedPrefix) && o.Cancelled == "" && o.Node == c.Node &&
+			o.From == c.From {
+			return o
+		}
+		break
+	}
+	return nil
 }
 
 // ForgetNode implements AdminService.

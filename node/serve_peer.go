@@ -83,7 +83,8 @@ func (s *peerServer) Found(_ context.Context, req *peerv1.FoundRequest) (
 func (n *Node) replicaStatus(_ context.Context, req *peerv1.ReplicaStatusRequest) (
 	*peerv1.ReplicaStatusResponse, error) {
 	resp := &peerv1.ReplicaStatusResponse{NodeId: n.id(), DiskFreeBytes: n.disk.Free(),
-		Version: n.opts.Version, MaxClusterVersion: uint32(n.supportedVersion()), Simd: vector.Tier()}
+		Version: n.opts.Version, MaxClusterVersion: uint32(n.supportedVersion()), Simd: vector.Tier(),
+		DiskFull: n.disk.Full()}
 	open, _ := n.groups.List()
 	for _, r := range open {
 		resp.Replicas = append(resp.Replicas, replicaState(r, req.GetDigests()))

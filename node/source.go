@@ -375,5 +375,5 @@ func (s *source) newRemote(target string, d *cluster.Descriptor, need uint64) (*
 	error) {
 	client, err := s.node.peers.client(target)
 	return &reads.Remote{Client: client, Node: target, Shard: d.ID, Epoch: d.Epoch,
-		View: reads.ViewToPeer(s.view.View(), need), Wrap: fromPeer}, err
+		View: reads.ViewToPeer(s.view.View(), need), Wrap: fromReplica}, err
 }

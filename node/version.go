@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"sync"
-	"time"
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
@@ -92,12 +91,10 @@ func (n *Node) founderVersion(ctx context.Context, id string) cluster.Version {
 		if m := n.memberVersions(ctx, []string{id})[0]; m.GetError() == "" {
 			return cluster.Version(m.GetMaxClusterVersion())
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep(ctx, longRetryPause) {
 			n.logger.Warn("a founder's version is unknown; starting at the base cluster version",
 				"founder", id)
 			return cluster.VersionBase
-		case <-time.After(longRetryPause):
 		}
 	}
 }

@@ -50,7 +50,7 @@ func New(opts Options) (*Rig, error) {
 	r.Cluster, err = localcluster.New(filepath.Join(opts.Work, "cluster"), localcluster.Options{
 		Nodes: opts.Nodes, Name: "chaos", TLS: true, Binary: opts.Bin, Hosts: hosts, Launch: r.launch,
 		Args: []string{"--shards=" + strconv.Itoa(opts.Shards), "--cache-size=32MiB",
-			"--memory-limit=384MiB"}})
+			"--memory-limit=384MiB", "--rebalance-interval=0"}}) // nemeses place replicas
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -181,7 +182,10 @@ func (g *Group) Check(ctx context.Context) error {
 		return nil
 	}
 	dead := g.opts.State.Snapshot().Standing(cluster.MetaShard, r.self) == cluster.Dead
-	if !dead && !r.silent(silentFor) {
+	listed := slices.ContainsFunc(g.servers(), func(s raft.Server) bool {
+		return string(s.ID) == r.self.ServerID()
+	})
+	if !dead && listed && !r.silent(silentFor) {
 		return nil
 	}
 	inc, err := g.opts.Enrol(ctx, 0)

@@ -2,6 +2,7 @@ package operators
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -34,6 +35,9 @@ type Cluster interface {
 	// Applied returns how far an operator's new replica has come.
 	Applied(ctx context.Context, o *cluster.Operator) (uint64, error)
 }
+
+// errBehind marks the normal wait for a new replica to catch up.
+var errBehind = errors.New("catching up")
 
 // Driver carries operators out.
 type Driver struct {
@@ -99,7 +103,11 @@ func (d *Driver) operate(ctx context.Context, id string) {
 			NowMillis: time.Now().UnixMilli()})
 	}
 	if d.tell(o.ID, err) {
-		d.logger.Warn("operator does not go on", "operator", o.ID, "group",
+		level := slog.LevelWarn
+		if errors.Is(err, errBehind) {
+			level = slog.LevelDebug
+		}
+		d.logger.Log(ctx, level, "operator does not go on", "operator", o.ID, "group",
 			cluster.GroupName(o.Shard), "step", string(o.Step), "err", err)
 	}
 }
@@ -128,8 +136,8 @@ func (d *Driver) step(ctx context.Context, o *cluster.Operator) error {
 		return nil
 	}
 	if err == nil {
-		err = graph.Errorf(op, graph.KindUnavailable, "replica %s is %d entries behind",
-			o.New.ServerID(), behind)
+		err = graph.Errorf(op, graph.KindUnavailable, "replica %s is %d entries behind: %w",
+			o.New.ServerID(), behind, errBehind)
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/codegraphdb/codegraph/cluster"
@@ -119,7 +120,7 @@ func Plan(s *cluster.Snapshot, corrupt []Corrupt, alive func(node string) bool) 
 	var out []cluster.Command
 	for _, o := range open {
 		busy[o.Shard] = o
-		if o.Reason != "" {
+		if isRepair(o) {
 			free--
 		}
 		if waitsForTheDead(o, alive) {
@@ -164,10 +165,17 @@ func Plan(s *cluster.Snapshot, corrupt []Corrupt, alive func(node string) bool) 
 	return out
 }
 
+// PlannedPrefix begins the ids of operators that the placement planner starts and supervises.
+const PlannedPrefix = "place-"
+
+func isRepair(o *cluster.Operator) bool {
+	return o.Reason != "" && !strings.HasPrefix(o.ID, PlannedPrefix)
+}
+
 // waitsForTheDead tells whether a repair has changed nothing yet and cannot begin. The node may be
 // gone for good, and whoever wants to replace it must not find the group taken.
 func waitsForTheDead(o *cluster.Operator, alive func(node string) bool) bool {
-	return o.Reason != "" && o.Step == cluster.StepCheck && o.Cancelled == "" && !alive(o.Node)
+	return isRepair(o) && o.Step == cluster.StepCheck && o.Cancelled == "" && !alive(o.Node)
 }
 
 // unused returns an id like the one given that no operator has had that is still remembered.
@@ -190,7 +198,7 @@ func unfinished(s *cluster.Snapshot) (out []*cluster.Operator) {
 	}
 	for _, o := range ended {
 		begun := o.New.Node != "" || o.Kind == cluster.AddReplica
-		if last[o.Shard] != o || o.Reason == "" || o.Cancelled == "" || !begun {
+		if last[o.Shard] != o || !isRepair(o) || o.Cancelled == "" || !begun {
 			continue
 		}
 		if _, there := s.Descriptor(o.Shard).Replica(o.Node); !there {

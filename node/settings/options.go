@@ -31,7 +31,8 @@ type Options struct {
 	Retention    time.Duration
 	LogLevel     string
 
-	MaxClusterVersion int // zero: the newest that this program supports
+	RebalanceInterval time.Duration // zero: this node starts no moves
+	MaxClusterVersion int           // zero: the newest that this program supports
 
 	Version string       // of the program, for status
 	Logger  *slog.Logger // required

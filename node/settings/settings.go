@@ -54,6 +54,12 @@ var All = []Setting{
 		func(o *Options, v string) (err error) { o.MaxClusterVersion, err = number(v, 1<<16); return }},
 	{"locality", "", "where the node runs, e.g. region=eu,zone=a",
 		str(func(o *Options) *string { return &o.Locality })},
+	{"rebalance-interval", "2s", "how often the meta leader plans replica moves; 0 turns automatic " +
+		"placement off; use the same value on all nodes",
+		func(o *Options, v string) (err error) {
+			o.RebalanceInterval, err = units.ParseDuration(v)
+			return err
+		}},
 	{"raft-log", datadir.SharedLog, "Raft log store: shared (one log for all shards) or boltdb " +
 		"(one file per shard); fixed when the data directory is created", setRaftLog},
 	{"tls-cert", "", "certificate of this node (PEM)",

@@ -136,9 +136,13 @@ type StatusResponse struct {
 	// The node and every shard can serve.
 	Ready bool `protobuf:"varint,12,opt,name=ready,proto3" json:"ready,omitempty"`
 	// What keeps it from being ready.
-	Problems      []string `protobuf:"bytes,13,rep,name=problems,proto3" json:"problems,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Problems []string `protobuf:"bytes,13,rep,name=problems,proto3" json:"problems,omitempty"`
+	// Groups without a leader; zero is the meta group.
+	UnavailableShards []uint64 `protobuf:"varint,14,rep,packed,name=unavailable_shards,json=unavailableShards,proto3" json:"unavailable_shards,omitempty"`
+	// Groups with fewer working replicas than the replication factor.
+	UnderReplicatedShards []uint64 `protobuf:"varint,15,rep,packed,name=under_replicated_shards,json=underReplicatedShards,proto3" json:"under_replicated_shards,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -258,6 +262,20 @@ func (x *StatusResponse) GetReady() bool {
 func (x *StatusResponse) GetProblems() []string {
 	if x != nil {
 		return x.Problems
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetUnavailableShards() []uint64 {
+	if x != nil {
+		return x.UnavailableShards
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetUnderReplicatedShards() []uint64 {
+	if x != nil {
+		return x.UnderReplicatedShards
 	}
 	return nil
 }
@@ -1995,7 +2013,7 @@ var File_codegraph_admin_v1_admin_proto protoreflect.FileDescriptor
 const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\n" +
 	"\x1ecodegraph/admin/v1/admin.proto\x12\x12codegraph.admin.v1\x1a\x1dcodegraph/admin/v1/jobs.proto\"\x0f\n" +
-	"\rStatusRequest\"\x97\x03\n" +
+	"\rStatusRequest\"\xfe\x03\n" +
 	"\x0eStatusResponse\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +
@@ -2013,7 +2031,9 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	" \x01(\rR\frepositories\x12\x1c\n" +
 	"\ttimestamp\x18\v \x01(\x04R\ttimestamp\x12\x14\n" +
 	"\x05ready\x18\f \x01(\bR\x05ready\x12\x1a\n" +
-	"\bproblems\x18\r \x03(\tR\bproblems\"\x12\n" +
+	"\bproblems\x18\r \x03(\tR\bproblems\x12-\n" +
+	"\x12unavailable_shards\x18\x0e \x03(\x04R\x11unavailableShards\x126\n" +
+	"\x17under_replicated_shards\x18\x0f \x03(\x04R\x15underReplicatedShards\"\x12\n" +
 	"\x10ListNodesRequest\"\xff\x02\n" +
 	"\x04Node\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12%\n" +

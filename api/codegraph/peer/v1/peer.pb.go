@@ -1820,7 +1820,9 @@ type ReplicaStatusResponse struct {
 	// Newest cluster version that the node supports; zero means 1.
 	MaxClusterVersion uint32 `protobuf:"varint,5,opt,name=max_cluster_version,json=maxClusterVersion,proto3" json:"max_cluster_version,omitempty"`
 	// Instruction set of the vector kernels.
-	Simd          string `protobuf:"bytes,6,opt,name=simd,proto3" json:"simd,omitempty"`
+	Simd string `protobuf:"bytes,6,opt,name=simd,proto3" json:"simd,omitempty"`
+	// Writes are refused for lack of space.
+	DiskFull      bool `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1895,6 +1897,13 @@ func (x *ReplicaStatusResponse) GetSimd() string {
 		return x.Simd
 	}
 	return ""
+}
+
+func (x *ReplicaStatusResponse) GetDiskFull() bool {
+	if x != nil {
+		return x.DiskFull
+	}
+	return false
 }
 
 // PledgeRequest proposes a cluster.
@@ -2342,14 +2351,15 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\n" +
 	"disk_bytes\x18\n" +
 	" \x01(\x04R\tdiskBytes\x12/\n" +
-	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\xf3\x01\n" +
+	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\x90\x02\n" +
 	"\x15ReplicaStatusResponse\x12;\n" +
 	"\breplicas\x18\x01 \x03(\v2\x1f.codegraph.peer.v1.ReplicaStateR\breplicas\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\x12&\n" +
 	"\x0fdisk_free_bytes\x18\x03 \x01(\x04R\rdiskFreeBytes\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\tR\aversion\x12.\n" +
 	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\x12\x12\n" +
-	"\x04simd\x18\x06 \x01(\tR\x04simd\"\x86\x01\n" +
+	"\x04simd\x18\x06 \x01(\tR\x04simd\x12\x1b\n" +
+	"\tdisk_full\x18\a \x01(\bR\bdiskFull\"\x86\x01\n" +
 	"\rPledgeRequest\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +
