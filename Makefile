@@ -62,6 +62,10 @@ test-simd: ## test the vector kernels of this CPU, without assembly, and on arm6
 test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes minutes)
 	@scripts/test-avx512.sh
 
+.PHONY: e2e-rebalance
+e2e-rebalance: build ## grow, damage and shrink a real cluster under load (also in test-integration)
+	CODEGRAPH_BIN='$(CURDIR)/bin' go test -count=1 -v -run '^TestRebalance$$' ./chaos
+
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
 	scripts/compat.sh

@@ -115,7 +115,7 @@ func (a *app) command() *cobra.Command {
 		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand())
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
-		a.jobCommand(), a.upgradeCommand(), a.devCommand())
+		a.rebalanceCommand(), a.doctorCommand(), a.jobCommand(), a.upgradeCommand(), a.devCommand())
 	root.AddCommand(a.versionCommand())
 	return root
 }
@@ -200,6 +200,14 @@ func (a *app) ask(cmd *cobra.Command, f func(context.Context, *codegraph.Client)
 	ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 	defer cancel()
 	return a.connect(ctx, f)
+}
+
+// askLong is ask for commands that have no time limit unless --timeout sets one.
+func (a *app) askLong(cmd *cobra.Command, f func(context.Context, *codegraph.Client) error) error {
+	if a.flags.timeout > 0 {
+		return a.ask(cmd, f)
+	}
+	return a.connect(cmd.Context(), f)
 }
 
 // connect calls f with a client and remembers the session's token.

@@ -46,6 +46,12 @@ func statusTable(s *adminv1.StatusResponse) *table {
 	t.add("ready", ready)
 	t.add("nodes", fmt.Sprintf("%d of %d alive", s.GetNodesAlive(), s.GetNodes()))
 	t.add("shards", fmt.Sprintf("%d of %d have a leader", s.GetShardsWithLeader(), s.GetShards()))
+	if ids := s.GetUnavailableShards(); len(ids) > 0 {
+		t.add("unavailable", groupLabels(ids))
+	}
+	if ids := s.GetUnderReplicatedShards(); len(ids) > 0 {
+		t.add("under-replicated", groupLabels(ids))
+	}
 	t.add("repositories", s.GetRepositories())
 	t.add("meta leader", leader)
 	t.add("answered by", s.GetNodeId())
@@ -66,7 +72,8 @@ func (a *app) nodeCommand() *cobra.Command {
 				return a.print(resp, func() *table { return nodeTable(resp.GetNodes()) })
 			})
 		}}
-	return noun("node", "List and remove nodes", list, a.nodeForgetCommand())
+	return noun("node", "List and remove nodes",
+		append([]*cobra.Command{list, a.nodeForgetCommand()}, a.nodeRoleCommands()...)...)
 }
 
 func nodeTable(nodes []*adminv1.Node) *table {
@@ -105,7 +112,7 @@ func (a *app) shardCommand() *cobra.Command {
 		}}
 	list.Flags().BoolVar(&digests, "digests", false, "include each replica's digest")
 	return noun("shard", "Inspect and manage shards", list, a.verifyCommand(),
-		a.replicaCommand(), a.leaderCommand())
+		a.replicaCommand(), a.leaderCommand(), a.shardMoveCommand())
 }
 
 const shownNodeID = 8

@@ -30,7 +30,7 @@ func (a *app) modelCommand() *cobra.Command {
 			"  cgctl model set openai:all-MiniLM-L6-v2@http://127.0.0.1:8080/v1",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.connect(cmd.Context(), func(ctx context.Context, c *codegraph.Client) error {
+			return a.askLong(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				return a.printModel(a.setModel(ctx, c, absoluteSpec(args[0])))
 			})
 		}}
@@ -51,11 +51,6 @@ func absoluteSpec(spec string) string {
 
 func (a *app) setModel(ctx context.Context, c *codegraph.Client, spec string) (
 	*ingestv1.ModelStatus, error) {
-	if a.flags.timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, a.flags.timeout)
-		defer cancel()
-	}
 	bar := newProgress(a.err)
 	defer bar.end()
 	return c.SetModel(ctx, spec, func(p codegraph.ModelProgress) {

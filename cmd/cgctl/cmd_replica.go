@@ -19,9 +19,8 @@ import (
 const replicaLong = `Add, remove and replace replicas. Each change is a job that survives
 node failures; a shard runs one change at a time.
 
-To replace a dead node, start a node with an empty data directory, move the old
-node's replicas to it, wait until "cgctl job list" shows every change as done, and
-remove the old node with "cgctl node forget".
+A shard whose replicas you add, remove or move is pinned: rebalancing leaves it
+alone until "cgctl rebalance run --unpin", unless one of its nodes dies or leaves.
 
 Corrupt replicas are replaced automatically; "cgctl job list" shows the reason.`
 
