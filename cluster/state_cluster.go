@@ -53,6 +53,8 @@ func (c *RegisterNode) apply(d *data) (any, error) {
 		return NoResult{}, nil
 	}
 	n.RegisteredMillis = d.nodes[i].RegisteredMillis
+	n.Readdressed = d.nodes[i].Readdressed ||
+		d.version >= VersionPlacement && n.PeerAddr != d.nodes[i].PeerAddr
 	d.nodes[i] = n
 	return NoResult{}, nil
 }

@@ -15,6 +15,8 @@ type Node struct {
 	Locality         string `json:"locality,omitempty"`
 	Version          string `json:"version"`
 	RegisteredMillis int64  `json:"registered"`
+	// Readdressed is set once PeerAddr has changed. It needs VersionPlacement.
+	Readdressed bool `json:"readdressed,omitempty"`
 }
 
 // Package names a package in its manager's words.

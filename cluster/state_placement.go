@@ -191,12 +191,12 @@ func (s *Snapshot) Groups() []Descriptor {
 	return append([]Descriptor{s.d.meta}, s.d.shards.Shards...)
 }
 
-// Successor returns the newest node that has registered at the peer address of another. That is
+// Successor returns the newest node that first joined at the peer address of another. That is
 // what a node looks like after its volume was wiped.
 func (s *Snapshot) Successor(old Node) (string, bool) {
 	newest := old
 	for _, n := range s.d.nodes {
-		if n.PeerAddr == old.PeerAddr && n.RegisteredMillis > newest.RegisteredMillis {
+		if n.PeerAddr == old.PeerAddr && !n.Readdressed && n.RegisteredMillis > newest.RegisteredMillis {
 			newest = n
 		}
 	}

@@ -54,7 +54,7 @@ func (n *Node) lag(s *rebalance.Survey, targets map[uint64]uint64) (reason strin
 		if !wiped || next != n.id() || s.Reports[old.ID] != nil {
 			continue
 		}
-		if left := rebalance.Holds(s.State, old.ID); left > 0 {
+		if left := rebalance.Replaceable(s.State, old.ID); left > 0 {
 			return fmt.Sprintf("refilling: %d replicas of the wiped node %s are left", left, old.ID)
 		}
 	}

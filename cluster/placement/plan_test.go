@@ -66,6 +66,9 @@ func TestScenarios(t *testing.T) {
 		"meta":   {3, 1, func(_ []Node, g *Group) { g.ID = cluster.MetaShard }, "", ""},
 		"zone":   {4, 3, func(n []Node, _ *Group) { n[3].Locality = "region=r0,zone=b" }, "n2>n3", ""},
 		"pinned": {4, 1, func(n []Node, g *Group) { n[3].Locality, g.Pinned = "zone=b", true }, "", ""},
+		"meta dead": {3, 1, func(n []Node, g *Group) { n[0].Health, g.ID = Dead, cluster.MetaShard },
+			"", "no node can"},
+		"shrink drained": {3, 2, func(n []Node, _ *Group) { n[2].Role = drained }, "n2>", ""},
 		"pinned dead": {4, 3, func(n []Node, g *Group) { n[0].Health, g.Pinned = Dead, true },
 			"n0>n3", ""},
 	} {

@@ -38,11 +38,18 @@ func (p *planner) repair(g *group) {
 	}
 	for p.surplus(g) {
 		worst := slices.MaxFunc(g.voters, func(a, b *node) int {
-			return cmp.Or(cmp.Compare(a.Health, b.Health), g.overlap(a, nil)-g.overlap(b, nil),
-				cmp.Compare(a.load, b.load))
+			return cmp.Or(cmp.Compare(a.Health, b.Health), inactive(a)-inactive(b),
+				g.overlap(a, nil)-g.overlap(b, nil), cmp.Compare(a.load, b.load))
 		})
 		p.move(g, worst, nil, "above the replication factor")
 	}
+}
+
+func inactive(n *node) int {
+	if n.Role == cluster.RoleActive {
+		return 0
+	}
+	return 1
 }
 
 // surplus reports whether a group should shrink. The meta group keeps its voters.
@@ -59,9 +66,9 @@ func (p *planner) evacuate(g *group, from *node) {
 		reason = "node was wiped"
 	}
 	to := p.target(g, from)
-	// Go below the factor only on request, and only if waiting cannot help.
-	mayShrink := len(g.voters) > p.factor || from.Role == cluster.RoleLeaving &&
-		!slices.ContainsFunc(p.nodes, func(n *node) bool { return !n.departing() && !g.has(n) })
+	// Shrink only on request, and below the factor only if waiting cannot help.
+	mayShrink := from.Role == cluster.RoleLeaving && (len(g.voters) > p.factor ||
+		!slices.ContainsFunc(p.nodes, func(n *node) bool { return !n.departing() && !g.has(n) }))
 	switch {
 	case g.quorate(from) && (p.surplus(g) || to == nil && mayShrink):
 		p.move(g, from, nil, reason)

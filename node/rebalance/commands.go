@@ -27,7 +27,7 @@ func (s *Survey) Commands(nowMillis int64) []cluster.Command {
 		}
 		if s.abandoned(o) {
 			out = append(out, &cluster.CancelOperator{ID: o.ID, NowMillis: nowMillis,
-				Reason: "the target node does not respond"})
+				Reason: "the target node does not respond, or its disk is full"})
 		}
 	}
 	if policy.Mode == cluster.RebalancePaused {
@@ -72,11 +72,11 @@ func (s *Survey) operator(step placement.Step, nowMillis int64) *cluster.StartOp
 
 func (s *Survey) abandoned(o *cluster.Operator) bool {
 	cancellable := o.Node != "" && o.Cancelled == "" && o.Step != cluster.StepRemove
-	if !cancellable || s.Reports[o.Node] != nil {
-		return false
+	planned := strings.HasPrefix(o.ID, operators.PlannedPrefix)
+	if report := s.Reports[o.Node]; !cancellable || report != nil {
+		return cancellable && planned && report.GetDiskFull()
 	}
-	return s.node(o.Node).Health == placement.Dead ||
-		strings.HasPrefix(o.ID, operators.PlannedPrefix) && s.DownFor[o.Node] >= abandonAfter
+	return s.node(o.Node).Health == placement.Dead || planned && s.DownFor[o.Node] >= abandonAfter
 }
 
 // forgetNodes removes empty nodes that will not return: decommissioned and stopped, or wiped.
@@ -114,10 +114,15 @@ func (s *Survey) Check(c cluster.Command) error {
 // checkStoppable checks that each group of some nodes keeps a quorum of active nodes. A drained
 // node is stopped as it is, a leaving one after the plan has run.
 func (s *Survey) checkStoppable(c *cluster.SetPolicy) error {
-	for _, g := range s.Plan().Groups {
-		if c.Role == cluster.RoleDrained {
-			g.Voters = s.futureVoters(s.State.Descriptor(g.ID))
+	groups := s.Plan().Groups
+	if c.Role == cluster.RoleDrained {
+		groups = nil
+		for _, d := range s.State.Groups() { // before and after the running moves
+			groups = append(groups, placement.Group{ID: d.ID, Voters: currentVoters(&d)},
+				placement.Group{ID: d.ID, Voters: s.futureVoters(&d)})
 		}
+	}
+	for _, g := range groups {
 		affected, active := false, 0
 		for _, id := range g.Voters {
 			affected = affected || slices.Contains(c.Nodes, id)

@@ -140,3 +140,39 @@ func TestConcurrentDrainsCannotBothPass(t *testing.T) {
 		t.Error("two of three voters may be drained")
 	}
 }
+
+func TestDrainDoesNotCountUnfinishedMoves(t *testing.T) {
+	w := newWorld(t)
+	w.stop("c", time.Hour)
+	w.apply(&cluster.SetPolicy{MaxMoves: 16})
+	w.apply(w.Commands(1)...)
+	drain := &cluster.SetPolicy{Nodes: []string{"a"}, Role: cluster.RoleDrained}
+	if w.apply(drain); w.Check(drain) == nil {
+		t.Error("one of two live voters may be drained")
+	}
+}
+
+func TestRunningMovesReserveDiskSpace(t *testing.T) {
+	w := newWorld(t)
+	for _, r := range w.Reports["a"].GetReplicas() {
+		r.DiskBytes = 10e9
+	}
+	w.Reports["d"].DiskFreeBytes = 25e9
+	for now := range int64(4) {
+		w.apply(w.Commands(now + 1)...)
+	}
+	if open, _ := w.State.Operators(); len(open) != 1 {
+		t.Errorf("%d moves to a node with room for one", len(open))
+	}
+	w.Reports["d"].DiskFull = true
+	w.want("a8 b8 c8 d0")
+}
+
+func TestReusedAddressIsNotAWipe(t *testing.T) {
+	w := newWorld(t)
+	w.stop("a", time.Second)
+	w.Reports["e"] = &peerv1.ReplicaStatusResponse{}
+	w.apply(&cluster.RegisterNode{ID: "e", PeerAddr: "e:1", NowMillis: 2},
+		&cluster.RegisterNode{ID: "e", PeerAddr: "a:1", NowMillis: 3})
+	w.want("a8 b8 c8 d0 e0")
+}

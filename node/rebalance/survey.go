@@ -86,6 +86,12 @@ func (s *Survey) node(id string) placement.Node {
 		if out.Room = int64(report.GetDiskFreeBytes() / 2); report.GetDiskFull() {
 			out.Room = -1
 		}
+		open, _ := s.State.Operators()
+		for _, o := range open {
+			if o.Node == id && o.Cancelled == "" {
+				out.Room -= int64(s.bytes(o.Shard))
+			}
+		}
 		return out
 	}
 	if next, wiped := s.State.Successor(registered); known && wiped && s.Reports[next] != nil {
@@ -111,10 +117,15 @@ func (s *Survey) Plan() placement.Result {
 	return placement.Plan(nodes, groups, s.State.ReplicationFactor())
 }
 
-func (s *Survey) futureVoters(d *cluster.Descriptor) (voters []string) {
+func currentVoters(d *cluster.Descriptor) (voters []string) {
 	for _, r := range d.Replicas {
 		voters = append(voters, r.Node)
 	}
+	return voters
+}
+
+func (s *Survey) futureVoters(d *cluster.Descriptor) []string {
+	voters := currentVoters(d)
 	open, _ := s.State.Operators()
 	for _, o := range open {
 		if o.Shard != d.ID || o.Cancelled != "" {
@@ -136,6 +147,16 @@ func (s *Survey) futureVoters(d *cluster.Descriptor) (voters []string) {
 func Holds(state *cluster.Snapshot, node string) (n int) {
 	for _, d := range state.Groups() {
 		if _, ok := d.Replica(node); ok {
+			n++
+		}
+	}
+	return n
+}
+
+// Replaceable counts the groups in which a node votes and whose other voters can form a quorum.
+func Replaceable(state *cluster.Snapshot, node string) (n int) {
+	for _, d := range state.Groups() {
+		if _, ok := d.Replica(node); ok && len(d.Replicas) > 2 {
 			n++
 		}
 	}
