@@ -81,8 +81,10 @@ func nodeTable(nodes []*adminv1.Node) *table {
 		"LOCALITY", "VERSION", "SIMD").numbers(5, 6, 7)
 	for _, n := range nodes {
 		state, meta := "dead", ""
+		var replicas, leaders, free any = "?", "?", "?"
 		if n.GetAlive() {
 			state = "alive"
+			replicas, leaders, free = n.GetReplicas(), n.GetLeaders(), bytesText(n.GetDiskFreeBytes())
 		}
 		switch {
 		case n.GetMetaLeader():
@@ -90,8 +92,8 @@ func nodeTable(nodes []*adminv1.Node) *table {
 		case n.GetMetaVoter():
 			meta = "voter"
 		}
-		t.add(n.GetId(), n.GetClientAddress(), n.GetOpsAddress(), state, meta, n.GetReplicas(),
-			n.GetLeaders(), bytesText(n.GetDiskFreeBytes()), n.GetLocality(), n.GetVersion(), n.GetSimd())
+		t.add(n.GetId(), n.GetClientAddress(), n.GetOpsAddress(), state, meta, replicas, leaders, free,
+			n.GetLocality(), n.GetVersion(), n.GetSimd())
 	}
 	return t
 }
