@@ -50,7 +50,8 @@ for module in "${!go_files[@]}"; do
 	printf -- '--- /dev/null\n+++ b/%s\n@@ -0,0 +1 @@\n+\n' "${files[@]#./}" >"$patch"
 	echo "lint-new: ${#files[@]} Go files in module $module"
 	(cd "$module" && "$linter" run --no-config --default standard --allow-serial-runners \
-		--build-tags inputs,chaosroot,compat --max-issues-per-linter 0 --max-same-issues 0 \
+		--build-tags inputs,chaosroot,compat,embedserver,s3server \
+		--max-issues-per-linter 0 --max-same-issues 0 \
 		--new-from-patch "$patch" --whole-files "${packages[@]}") || status=1
 done
 for file in "${python_files[@]}"; do

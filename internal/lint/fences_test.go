@@ -37,7 +37,7 @@ func fences() []fence {
 		{"github.com/anishathalye/porcupine", []string{"chaos/check"}, "one checker among others"},
 		{"github.com/cucumber", []string{"query/querytest/tck"},
 			"only the test kit is written in Gherkin"},
-		{"github.com/minio/minio-go", []string{"backup"}, "backup declares Blob, S3 is one of them"},
+		{"github.com/minio/minio-go", []string{"backup/store"}, "S3 is one kind of Store"},
 		{"C", []string{"ingest/..."}, "cgo stays in ingest, beside tree-sitter"},
 	}
 }

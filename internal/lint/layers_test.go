@@ -21,6 +21,7 @@ const layers = `
 0 |                                       < internal/planted
 0 |                                       < internal/eventually
 0 |                                       < internal/units
+0 |                                       < internal/rowblock
 0 |                                       < internal/buildinfo
 0 |                                       < graph/camel
 0 |                                       < graph/wire
@@ -41,7 +42,7 @@ const layers = `
 1 | graph                                 < shard/fetch
 1 | graph graph/statistics                < shard/topology
 1 | graph                                 < shard/mvcc
-1 | graph vector shard/disk shard/mvcc graph/document < shard
+1 | graph vector shard/disk shard/mvcc graph/document internal/rowblock < shard
 1 | graph                                 < raftlog
 1 | graph graph/document fulltext vector shard internal/shardsearch < shard/index
 
@@ -93,7 +94,8 @@ const layers = `
 2 | graph graph/camel ingest/lang         < ingest/tested
 2 | graph ingest/lang ingest/golang ingest/python ingest/ecma ingest/java ingest/cpp
     ingest/tables ingest/scip ingest/memo ingest/routes ingest/tested < ingest
-2 | graph                                 < backup
+2 | graph                                 < backup/store
+2 | graph backup/store internal/rowblock  < backup
 2 | api/...                               < api/...
 2 | graph api/...                         < api
 2 | graph embed vector                    < internal/vectorize
@@ -101,7 +103,7 @@ const layers = `
 
 3 | graph api api/...                     < node/transport
 3 | graph cluster raftlog                 < node/host
-3 | graph cluster node/host node/datadir internal/units < node/settings
+3 | graph cluster node/host node/datadir internal/units backup/store < node/settings
 3 | graph raftlog                         < node/datadir
 3 | graph txn cluster                     < node/oracle
 3 | graph shard cluster                   < node/retention
@@ -121,13 +123,15 @@ const layers = `
 3 | graph api/... cluster shard node/group < node/integrity
 3 | graph raftlog cluster node/transport node/group < node/metagroup
 3 | graph cluster api/...                 < node/operators
+3 | graph api api/... backup backup/store cluster shard internal/rowblock node/reads node/views
+    < node/backups
 3 | graph cluster cluster/jobs api/... api node/operators < node/jobs
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
-    < node
+    node/backups < node
 3 | graph api api/... graph/document embed internal/vectorize < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
@@ -163,7 +167,8 @@ const layers = `
 5 | graph                                 < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
-    cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document < cmd/cgctl
+    cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
+    backup/store < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint
