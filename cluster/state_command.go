@@ -190,7 +190,8 @@ func newCommand(kind string) Command {
 		&RemovePin{}, &AdvanceSafepoint{}, &StartOperator{}, &AdvanceOperator{},
 		&CancelOperator{}, &EnableTransactions{},
 		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}, &SetModel{},
-		&SetPolicy{}, &PreferLeader{}} {
+		&SetPolicy{}, &PreferLeader{}, &StartBackup{}, &UpdateBackup{}, &ScheduleBackups{},
+		&StageRestore{}, &FinishRestore{}} {
 		if c.Kind() == kind {
 			return c
 		}

@@ -35,6 +35,7 @@ type data struct {
 	version   Version // zero stands for VersionBase
 	embedding Embedding
 	policy    Policy
+	backups   Backups
 	shards    Map
 	time      timeline
 	lastRepo  graph.RepoID

@@ -41,6 +41,7 @@ type stored struct {
 	Version   Version   `json:"version,omitempty"`
 	Embedding Embedding `json:"embedding,omitzero"`
 	Policy    Policy    `json:"policy,omitzero"`
+	Backups   Backups   `json:"backups,omitzero"`
 }
 
 // storedMembers is members in a snapshot.
@@ -59,7 +60,7 @@ func (s *Snapshot) Encode() ([]byte, error) {
 		Horizon: d.horizon, storedMembers: storedMembers{d.nodes, d.meta, d.forgotten},
 		Repos: d.sortedRepos(), Claims: d.sortedClaims(),
 		Imports: d.imports, Ended: d.ended, Pending: d.pending, Tail: d.tail, Required: d.required,
-		Version: d.version, Embedding: d.embedding, Policy: d.policy,
+		Version: d.version, Embedding: d.embedding, Policy: d.policy, Backups: d.backups,
 	})
 	if err != nil {
 		return nil, graph.Errorf("cluster.Encode", graph.KindInternal, "%w", err)
@@ -102,7 +103,7 @@ func decodeSnapshot(b []byte) (*data, error) {
 		horizon: st.Horizon, members: members{st.Nodes, st.Meta, st.Forgotten},
 		imports: st.Imports, ended: st.Ended,
 		pending: st.Pending, tail: st.Tail, required: st.Required, version: st.Version,
-		embedding: st.Embedding, policy: st.Policy,
+		embedding: st.Embedding, policy: st.Policy, backups: st.Backups,
 		repos:  map[graph.RepoID]*Repository{},
 		names:  map[string]graph.RepoID{},
 		claims: map[Package]Claim{},

@@ -252,6 +252,9 @@ func (t *timeline) check() error {
 
 // readFrom lowers a timestamp to where the open imports read their base and write.
 func (d *data) readFrom(at graph.Timestamp) graph.Timestamp {
+	if d.backups.Running() != nil { // a backup reads all retained history
+		at = min(at, d.time.Safepoint)
+	}
 	for _, im := range d.imports {
 		at = min(at, (im.ID-1)&^1)
 		if im.Base != 0 {

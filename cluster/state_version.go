@@ -18,6 +18,8 @@ const (
 	VersionSearch Version = 2
 	// VersionPlacement adds the placement policy. It is part of the same release.
 	VersionPlacement = VersionSearch
+	// VersionBackup adds backup tasks and restores. It is part of the same release.
+	VersionBackup = VersionSearch
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = VersionSearch

@@ -107,6 +107,8 @@ func (a *applier) entry(e *Entry) (Result, error) {
 		err = a.configure(c.body, &r)
 	case cmdGC:
 		err = a.collect(e, c.body, &r)
+	case cmdRestore:
+		err = a.restore(e, c.body, &r)
 	case cmdDigest:
 		a.st.mark(e.Index)
 	case cmdOnePhase, cmdMany:

@@ -48,7 +48,8 @@ const (
 	cmdMany      commandType = 10
 
 	cmdDocumentWrite commandType = 11 // from cluster version 2
-	commands         commandType = 12 // after the last
+	cmdRestore       commandType = 12 // from cluster version 2
+	commands         commandType = 13 // after the last
 )
 
 const (

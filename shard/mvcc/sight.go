@@ -106,3 +106,13 @@ func (s *Sight) Sees(id graph.Timestamp) (seen, never bool) {
 	}
 	return c != 0 && c <= s.At, ended && c == 0
 }
+
+// CommitOf returns when an import committed; zero if it has not. Below the watermark the time is
+// forgotten, and it returns the earliest possible one, which no allowed read can tell from it.
+func (s *Sight) CommitOf(id graph.Timestamp) graph.Timestamp {
+	if id < s.Known.Watermark {
+		return id + 1
+	}
+	commit, _ := s.Known.get(id, s.Applied)
+	return max(commit, s.Extra[id])
+}
