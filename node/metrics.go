@@ -127,6 +127,8 @@ var (
 		"Times that a shard's search index was built or brought up to date.")
 	figIndexEvictions = counter("codegraph_search_index_evictions_total",
 		"Shard indexes dropped to stay within search-cache-size.")
+	figLastBackup = gauge("codegraph_backup_last_success_timestamp_seconds",
+		"When the last complete backup started; absent if there has been none.")
 	figUnavailable = gauge("codegraph_shard_unavailable",
 		"1 if gossip sees no quorum of the shard, or its replica on this node knows no leader.", "shard")
 	figUnderReplicated = gauge("codegraph_shard_under_replicated",
@@ -163,6 +165,9 @@ func (c *nodeCollector) Collect(ch chan<- prometheus.Metric) {
 	send(figIndexBytes, float64(index.Bytes))
 	send(figIndexLoads, float64(index.Loads))
 	send(figIndexEvictions, float64(index.Evictions))
+	if at := c.node.meta.state.Snapshot().Backups().LastGoodMillis; at != 0 {
+		send(figLastBackup, float64(at)/1000)
+	}
 	c.collectAvailability(send)
 	c.collectReplicas(send)
 	c.collectIntegrity(send)

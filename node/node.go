@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/health"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/backups"
 	"github.com/codegraphdb/codegraph/node/closed"
 	"github.com/codegraphdb/codegraph/node/datadir"
 	"github.com/codegraphdb/codegraph/node/embedding"
@@ -87,6 +88,7 @@ type servers struct {
 	shape                *shape.Keeper
 	integrity            *integrity.Keeper
 	queries              *queries.Server
+	backups              *backups.Service
 }
 
 // Start opens the data directory, binds the ports and begins to serve. It returns before the node
@@ -167,6 +169,9 @@ func (n *Node) open() (err error) {
 	n.openSearch()
 	n.openIntegrity()
 	n.openQueries()
+	if err := n.openBackups(); err != nil {
+		return err
+	}
 	if n.founding, err = newFounding(n); err != nil {
 		return err
 	}
@@ -304,6 +309,7 @@ func (n *Node) run(ctx context.Context) {
 	n.tasks.Go(func() { n.runMembership(ctx) })
 	n.tasks.Go(func() { n.awaitReplicas(ctx) })
 	n.tasks.Go(func() { n.runPlacement(ctx) })
+	n.tasks.Go(func() { n.servers.backups.Run(ctx) })
 	n.tasks.Go(func() { n.runBalance(ctx) })
 	n.tasks.Go(func() { n.groups.Watch(ctx) })
 	n.tasks.Go(func() { n.meta.Watch(ctx, group.Bounds{}) })

@@ -283,6 +283,12 @@ func (n *Node) shardCommand(ctx context.Context, req *peerv1.WriteShardRequest) 
 			encode, err = shard.EncodeDocumentWrite, n.requireSearch(ctx)
 		}
 		return func(term, epoch uint64) []byte { return encode(term, epoch, body) }, err
+	case peerv1.ShardCommand_SHARD_COMMAND_RESTORE:
+		if n.meta.state.Snapshot().Restoring() == nil { // it has ended, or this node lags
+			return nil, graph.Errorf(op, graph.KindUnavailable, "no restore is running")
+		}
+		return func(term, epoch uint64) []byte { return shard.EncodeRestore(term, epoch, body) },
+			n.disk.Check()
 	case peerv1.ShardCommand_SHARD_COMMAND_OUTCOME:
 		if len(body) != 16 {
 			break

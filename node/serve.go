@@ -55,6 +55,7 @@ func (n *Node) serve() {
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})
+	adminv1.RegisterBackupServiceServer(n.servers.client, n.servers.backups)
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
 	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.servers.txns))
@@ -72,6 +73,7 @@ func (n *Node) serve() {
 	peerv1.RegisterReplicaServiceServer(n.servers.peer, &replicaServer{node: n})
 	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.servers.queries})
 	peerv1.RegisterModelServiceServer(n.servers.peer, &embeddingServer{node: n})
+	peerv1.RegisterUploadServiceServer(n.servers.peer, n.servers.backups)
 	n.serveIntegrity()
 	n.trans.Register(n.servers.peer)
 
@@ -95,6 +97,9 @@ func (n *Node) refuse(method string) error {
 	if !n.current.Load() && method != adminv1.AdminService_Status_FullMethodName {
 		return graph.Errorf(method, graph.KindUnavailable, "this node is starting: it %s", notCurrent).
 			WithRemedy("retry, or use another node")
+	}
+	if err := n.meta.state.Snapshot().Restoring(); err != nil && usesData(method) {
+		return err
 	}
 	return nil
 }

@@ -18,7 +18,11 @@ func (n *Node) viewFor(ctx context.Context, o *queryv1.ReadOptions) (*views.Read
 		return nil, graph.Errorf("node.view", graph.KindUnavailable,
 			"this node is not part of a cluster yet")
 	}
-	return n.servers.views.For(ctx, o)
+	view, err := n.servers.views.For(ctx, o)
+	if err == nil { // making the view may have brought news of a restore
+		err = n.meta.state.Snapshot().Restoring()
+	}
+	return view, err
 }
 
 // confirmWithin is how long a leader of the meta group may take to confirm that it leads. One that

@@ -5,6 +5,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/codegraphdb/codegraph/backup/store"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/host"
 )
@@ -30,6 +31,9 @@ type Options struct {
 	TopologySize int64 // zero: a quarter of MemoryLimit
 	Retention    time.Duration
 	LogLevel     string
+
+	BackupLocations []store.Location
+	BackupKeyFile   string
 
 	RebalanceInterval time.Duration // zero: this node starts no moves
 	MaxClusterVersion int           // zero: the newest that this program supports

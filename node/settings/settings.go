@@ -9,6 +9,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/codegraphdb/codegraph/backup/store"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/units"
@@ -84,6 +85,10 @@ var All = []Setting{
 		func(o *Options, v string) error { o.EmbeddingModels = splitList(v); return nil }},
 	{"embedding-api-key-file", "", "file with the API key for the endpoints in embedding-models",
 		str(func(o *Options) *string { return &o.EmbeddingAPIKeyFile })},
+	{"backup-locations", "", "comma-separated URLs at or below which this node may back up and " +
+		"restore; if empty, any when listen-client is a loopback address, else none", setBackupLocations},
+	{"backup-key-file", "", "file with the key that encrypts backups; the same on all nodes",
+		str(func(o *Options) *string { return &o.BackupKeyFile })},
 	{"slow-query", "1s", "log queries slower than this, with their plans; 0 disables the log",
 		func(o *Options, v string) (err error) { o.SlowQuery, err = units.ParseDuration(v); return }},
 	{"workers", "-1", "number of ingest worker processes; -1 means one if cgctl is in the same " +
@@ -206,6 +211,18 @@ func readConfig(path string, into map[string]string) error {
 			v = strings.Join(parts, ",")
 		}
 		into[key] = fmt.Sprint(v)
+	}
+	return nil
+}
+
+func setBackupLocations(o *Options, v string) error {
+	o.BackupLocations = nil
+	for _, url := range splitList(v) {
+		l, err := store.ParseLocation(url)
+		if err != nil {
+			return err
+		}
+		o.BackupLocations = append(o.BackupLocations, l)
 	}
 	return nil
 }

@@ -73,7 +73,8 @@ func TestEverySettingHasAllSources(t *testing.T) {
 	samples := map[string]string{"bootstrap-expect": "3", "shards": "5", "insecure": "true",
 		"cache-size": "7MiB", "memory-limit": "7MiB", "retention": "7h", "raft-log": "boltdb",
 		"scrub-every": "7h", "scrub-rate": "7MiB", "workers": "3", "worker-memory": "7MiB",
-		"slow-query": "7s", "topology-size": "7MiB"}
+		"slow-query": "7s", "topology-size": "7MiB", "max-cluster-version": "1",
+		"rebalance-interval": "7s", "search-cache-size": "7MiB", "backup-locations": "s3://b/p"}
 	for _, s := range All {
 		if s.Doc == "" {
 			t.Errorf("%s has no description", s.Key)
@@ -174,9 +175,10 @@ func TestBadSettings(t *testing.T) {
 // The keys are part of the interface: scripts, manifests and files depend on them.
 func TestSettingKeys(t *testing.T) {
 	want := strings.Fields(`data-dir config cluster-name listen-client listen-peer listen-gossip
-		listen-ops advertise-host join bootstrap-expect shards locality raft-log tls-cert tls-key
-		tls-ca insecure cache-size memory-limit topology-size slow-query workers worker-memory
-		retention scrub-every scrub-rate log-level`)
+		listen-ops advertise-host join bootstrap-expect shards max-cluster-version locality
+		rebalance-interval raft-log tls-cert tls-key tls-ca insecure cache-size memory-limit
+		topology-size search-cache-size embedding-models embedding-api-key-file backup-locations
+		backup-key-file slow-query workers worker-memory retention scrub-every scrub-rate log-level`)
 	var got []string
 	for _, s := range All {
 		got = append(got, s.Key)

@@ -143,6 +143,10 @@ func (t *kept) same(o *kept) bool {
 
 // step does what there is to do.
 func (k *Keeper) step(ctx context.Context) error {
+	if k.Views.State.Snapshot().Restoring() != nil {
+		k.now.Store(nil)
+		return nil
+	}
 	found := k.replicas(k.Views.State.Snapshot().Map())
 	t := k.now.Load()
 	if !t.same(found) {

@@ -32,6 +32,8 @@ const (
 	ShardCommand_SHARD_COMMAND_BATCH ShardCommand = 1
 	// Import id and commit timestamp, 8 bytes each.
 	ShardCommand_SHARD_COMMAND_OUTCOME ShardCommand = 2
+	// A step of a restore. It needs cluster version 2.
+	ShardCommand_SHARD_COMMAND_RESTORE ShardCommand = 3
 )
 
 // Enum value maps for ShardCommand.
@@ -40,11 +42,13 @@ var (
 		0: "SHARD_COMMAND_UNSPECIFIED",
 		1: "SHARD_COMMAND_BATCH",
 		2: "SHARD_COMMAND_OUTCOME",
+		3: "SHARD_COMMAND_RESTORE",
 	}
 	ShardCommand_value = map[string]int32{
 		"SHARD_COMMAND_UNSPECIFIED": 0,
 		"SHARD_COMMAND_BATCH":       1,
 		"SHARD_COMMAND_OUTCOME":     2,
+		"SHARD_COMMAND_RESTORE":     3,
 	}
 )
 
@@ -2377,11 +2381,12 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\bgroup_id\x18\x01 \x01(\x04R\agroupId\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\"1\n" +
 	"\x16TransferLeaderResponse\x12\x17\n" +
-	"\anode_id\x18\x01 \x01(\tR\x06nodeId*a\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId*|\n" +
 	"\fShardCommand\x12\x1d\n" +
 	"\x19SHARD_COMMAND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13SHARD_COMMAND_BATCH\x10\x01\x12\x19\n" +
-	"\x15SHARD_COMMAND_OUTCOME\x10\x02*\xe5\x01\n" +
+	"\x15SHARD_COMMAND_OUTCOME\x10\x02\x12\x19\n" +
+	"\x15SHARD_COMMAND_RESTORE\x10\x03*\xe5\x01\n" +
 	"\x0fTransactionStep\x12 \n" +
 	"\x1cTRANSACTION_STEP_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aTRANSACTION_STEP_ONE_PHASE\x10\x01\x12\x1c\n" +
