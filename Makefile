@@ -66,6 +66,11 @@ test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes m
 e2e-rebalance: build ## grow, damage and shrink a real cluster under load (also in test-integration)
 	CODEGRAPH_BIN='$(CURDIR)/bin' go test -count=1 -v -run '^TestRebalance$$' ./chaos
 
+.PHONY: e2e-backup
+e2e-backup: build ## back up to a real S3 server under load and faults, and restore
+	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-s3.sh go test -tags s3server -count=1 -run 'S3$$' \
+		./backup/store ./chaos
+
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
 	scripts/compat.sh

@@ -20,13 +20,14 @@ import (
 
 const elasticShards = 6
 
-// elastic is a cluster of up to five nodes, in zones 0, 1, 2, 0 and 1, that places replicas itself.
-type elastic struct {
+// managed is a cluster that a test runs through cgctl, as an operator would.
+type managed struct {
 	*rig
 	db *codegraph.Client
 }
 
-func newElastic(t *testing.T) elastic {
+// newElastic starts one of five nodes, in zones 0, 1, 2, 0 and 1, that place replicas themselves.
+func newElastic(t *testing.T) managed {
 	t.Setenv("CODEGRAPH_DISK_FLOOR", "64MiB")
 	founders := 1
 	c, err := localcluster.New(filepath.Join(t.TempDir(), "cluster"), localcluster.Options{
@@ -45,11 +46,11 @@ func newElastic(t *testing.T) elastic {
 	r := &rig{c, t}
 	t.Cleanup(r.end)
 	r.startNode(0)
-	return elastic{r, r.client()}
+	return managed{r, r.client()}
 }
 
 // command runs cgctl and checks its exit code and a part of its output.
-func (e elastic) command(code int, text string, args ...string) {
+func (e managed) command(code int, text string, args ...string) {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(e.t.Context(), 3*time.Minute)
 	defer cancel()
@@ -58,7 +59,7 @@ func (e elastic) command(code int, text string, args ...string) {
 	}
 }
 
-func (e elastic) id(node int) string {
+func (e managed) id(node int) string {
 	e.t.Helper()
 	status, err := e.client(node).Status(e.t.Context())
 	if err != nil {
@@ -67,7 +68,7 @@ func (e elastic) id(node int) string {
 	return status.GetNodeId()
 }
 
-func (e elastic) placement() *adminv1.Placement {
+func (e managed) placement() *adminv1.Placement {
 	e.t.Helper()
 	p, err := e.db.Placement(e.t.Context())
 	if err != nil {
@@ -77,7 +78,7 @@ func (e elastic) placement() *adminv1.Placement {
 }
 
 // wantShards checks how many shards each node has, as the map says; -1 stands for a stopped node.
-func (e elastic) wantShards(want ...int) {
+func (e managed) wantShards(want ...int) {
 	e.t.Helper()
 	resp, err := e.db.Shards(e.t.Context(), false)
 	held := map[string]int{}
@@ -95,7 +96,7 @@ func (e elastic) wantShards(want ...int) {
 }
 
 // startLoad searches and writes until end is called, which checks that every write is there once.
-func (e elastic) startLoad(repo string) (end func()) {
+func (e managed) startLoad(repo string) (end func()) {
 	search := func() string {
 		resp, err := e.db.Search(e.t.Context(), &queryv1.SearchRequest{Text: "next step",
 			Mode: queryv1.Ranking_RANKING_SEMANTIC, Filter: &queryv1.SearchFilter{Repo: repo}})
@@ -167,12 +168,13 @@ func TestRebalance(t *testing.T) {
 	e.command(1, "no quorum", "doctor")
 }
 
-func (e elastic) grow() {
+func (e managed) grow() {
 	e.command(0, "paused", "rebalance", "pause")
 	e.startNode(1)
 	e.startNode(2)
 	e.command(7, "would lose its quorum", "node", "drain", e.id(0))
-	e.command(0, "below the replication factor", "rebalance", "set", "--replication-factor=3", "--max-moves=8")
+	e.command(0, "below the replication factor", "rebalance", "set", "--replication-factor=3",
+		"--max-moves=8")
 	e.wantShards(6, 0, 0)
 	e.command(0, "", "rebalance", "run", "--wait")
 	e.wantShards(6, 6, 6)
@@ -189,7 +191,7 @@ func (e elastic) grow() {
 	e.wantShards(3, 3, 6, 3, 3)
 }
 
-func (e elastic) wipe() {
+func (e managed) wipe() {
 	e.kill(2)
 	if err := os.RemoveAll(e.DataDir(2)); err != nil {
 		e.t.Fatal(err)
@@ -198,7 +200,7 @@ func (e elastic) wipe() {
 	e.wantShards(3, 3, 6, 3, 3)
 }
 
-func (e elastic) loseZone() {
+func (e managed) loseZone() {
 	e.kill(0, 3)
 	e.command(1, "below the replication factor", "doctor")
 	e.command(7, "would lose its quorum", "node", "drain", e.id(2))
@@ -210,7 +212,7 @@ func (e elastic) loseZone() {
 	e.wantShards(3, 3, 6, 3, 3)
 }
 
-func (e elastic) shrink() {
+func (e managed) shrink() {
 	leaving := []string{"node", "decommission", e.id(3), e.id(4)}
 	e.command(0, "too few nodes", append(slices.Clone(leaving), e.id(2), "--dry-run")...)
 	e.command(0, "", append(leaving, "--wait")...)

@@ -115,7 +115,8 @@ func (a *app) command() *cobra.Command {
 		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand())
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
-		a.rebalanceCommand(), a.doctorCommand(), a.jobCommand(), a.upgradeCommand(), a.devCommand())
+		a.rebalanceCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(),
+		a.jobCommand(), a.upgradeCommand(), a.devCommand())
 	root.AddCommand(a.versionCommand())
 	return root
 }

@@ -25,7 +25,7 @@ type placementChange struct {
 
 func (a *app) changeCommand(change *placementChange, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVar(&change.req.DryRun, "dry-run", false, "show the plan and change nothing")
-	cmd.Flags().BoolVar(&change.wait, "wait", false, "wait until it is done, or until --timeout")
+	cmd.Flags().BoolVar(&change.wait, "wait", false, waitUsage)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return a.askLong(cmd, func(ctx context.Context, c *codegraph.Client) error {
 			if change.resolve != nil {
