@@ -76,10 +76,11 @@ func (r *revisions) publish(ctx context.Context, w *Worker) bool {
 		rev.index = codegraph.IndexDefault
 	}
 	for i := range filesOfRevision {
+		file := fmt.Sprintf("f%d", i)
 		if r.ranked && i == n%filesOfRevision {
+			input.Files[file] = "" // deleted
 			continue
 		}
-		file := fmt.Sprintf("f%d", i)
 		input.Files[file] = version
 		rev.sources = append(rev.sources, source{path: file + "/x.go", symbols: []symbol{
 			{pkg: file, name: markPrefix + "_" + file + "_" + version}}})
