@@ -209,6 +209,11 @@ bench-watch: build ## from a save to a strong read that sees it, in Kubernetes o
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench watch -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
+.PHONY: bench-backup
+bench-backup: build ## time backups to a local S3 server and a restore, for Kubernetes or REPO=dir
+	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
+	@scripts/with-s3.sh go run ./bench backup -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+
 .PHONY: bench-budget
 bench-budget: build ## measure how a query over its memory budget affects other clients: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi

@@ -21,6 +21,7 @@ const usage = `usage: bench ingest [flags] [DIR...]
        bench resolve [flags] LANGUAGE=DIR...
        bench watch [flags] [DIR]
        bench drift [flags] [MANAGER:MODULE...]
+       bench backup [flags] [DIR]
        bench budget [flags] [DIR]
        bench search [flags] [DIR]
        bench query [flags] DIR...
@@ -65,6 +66,8 @@ func main() {
 		missed, err = watchCommand(ctx, args)
 	case "drift":
 		missed, err = driftCommand(ctx, args)
+	case "backup":
+		missed, err = backupCommand(ctx, args)
 	case "budget":
 		missed, err = budgetCommand(ctx, args)
 	case "search":
