@@ -106,7 +106,7 @@ func known() map[string]func() Workload {
 }
 
 // Names lists the workloads.
-func Names() []string { return []string{"W1", "W2", "W3", "W5", "W6", "W7", "W8", "W9", "W10"} }
+func Names() []string { return []string{"W1", "W10", "W2", "W3", "W5", "W6", "W7", "W8", "W9"} }
 
 // New makes a workload.
 func New(name string) (Workload, error) {
