@@ -153,9 +153,13 @@ func (d *Dir) load(clusterName string) error {
 	}
 	d.version.Store(d.ID.ClusterVersion)
 	if d.ID.Format != dirFormat && d.ID.Format != versionedFormat {
+		remedy := "run the version that wrote it"
+		if d.ID.Format < dirFormat { // from before the first release
+			remedy += ", or ingest again into a new one"
+		}
 		return graph.Errorf(nodeFileOp, graph.KindUnsupported,
 			"data directory %s has format %d, this program reads %d and %d", d.Path, d.ID.Format,
-			dirFormat, versionedFormat).WithRemedy("run the version that wrote it")
+			dirFormat, versionedFormat).WithRemedy("%s", remedy)
 	}
 	if d.ID.ClusterName != clusterName {
 		return graph.Errorf(nodeFileOp, graph.KindConflict,

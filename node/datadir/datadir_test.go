@@ -76,8 +76,8 @@ func TestDataDirRefused(t *testing.T) {
 	}{
 		{"other cluster", func(*testing.T, string) {}, "other", graph.KindConflict,
 			[]string{`"c"`, `"other"`, "--cluster-name c"}},
-		{"newer format", func(t *testing.T, path string) { edit(t, path, `"format": 4`, `"format": 5`) },
-			"c", graph.KindUnsupported, []string{"format 5", "reads 4"}},
+		{"newer format", func(t *testing.T, path string) { edit(t, path, `"format": 4`, `"format": 6`) },
+			"c", graph.KindUnsupported, []string{"format 6", "reads 4 and 5"}},
 		{"older format", func(t *testing.T, path string) { edit(t, path, `"format": 4`, `"format": 3`) },
 			"c", graph.KindUnsupported, []string{"format 3", "reads 4", "ingest again"}},
 		{"not JSON", func(t *testing.T, path string) { edit(t, path, `{`, `<`) }, "c",
