@@ -31,12 +31,12 @@ func (s *Snapshot) EncodeCatalog(at graph.Timestamp, later *Snapshot) ([]byte, e
 	for len(d.imports) > 0 {
 		d.abort(0, "")
 	}
-	pins := slices.DeleteFunc(slices.Clone(d.time.Pins), func(p Pin) bool {
-		return p.ExpiresMillis != 0 || p.At < d.time.Safepoint && !later.d.time.pinned(p.At)
+	pins := slices.DeleteFunc(s.Pins(), func(p Pin) bool {
+		return p.ExpiresMillis != 0 || p.At < d.time.Safepoint && !later.d.pins.has(p.At)
 	})
 	return json.Marshal(Catalog{At: at, Safepoint: d.time.Safepoint, Horizon: d.horizon, Pins: pins,
-		Transactions: d.time.Transactions, LastRepo: d.lastRepo, Repos: d.sortedRepos(),
-		Claims: d.sortedClaims(), Sources: d.jobs.Sources, Embedding: d.embedding})
+		Transactions: d.time.Transactions, LastRepo: d.lastRepo, Repos: d.repos.list(),
+		Claims: d.claims.list(), Sources: d.jobs.Sources, Embedding: d.embedding})
 }
 
 // CheckCatalog reports whether a restore could install an encoded catalog of a backup at at.
@@ -53,19 +53,10 @@ func (d *data) installCatalog(encoded []byte, now graph.Timestamp) error {
 	if err = firstError(err, c.validate(now)); err != nil {
 		return invalid("the backup's catalog: %v", err)
 	}
-	d.time.LastCommit, d.time.Safepoint, d.time.Pins = now, c.Safepoint, c.Pins
+	d.time.LastCommit, d.time.Safepoint = now, c.Safepoint
 	d.time.Transactions, d.horizon, d.lastRepo = c.Transactions, c.Horizon, c.LastRepo
 	d.jobs.Sources, d.embedding = c.Sources, c.Embedding
-	for _, r := range c.Repos {
-		if d.setRepo(r); r.Deleted == 0 {
-			d.setName(r.Name, r.ID)
-		}
-	}
-	d.ownClaims()
-	for _, claim := range c.Claims {
-		d.claims[claim.Package] = claim
-	}
-	if err := d.check(len(c.Repos), len(c.Claims)); err != nil {
+	if err := d.load(c.Repos, c.Claims, c.Pins); err != nil {
 		return invalid("the backup's catalog: %v", err)
 	}
 	return nil
@@ -73,7 +64,7 @@ func (d *data) installCatalog(encoded []byte, now graph.Timestamp) error {
 
 func (c *Catalog) validate(now graph.Timestamp) (err error) {
 	if c.At > now || max(c.Safepoint, c.Horizon) > c.At || slices.Contains(c.Repos, nil) ||
-		len(c.Pins) > maxPins || len(c.Embedding.Active) > maxActiveModels {
+		len(c.Embedding.Active) > maxActiveModels {
 		return invalid("a timestamp or a list is out of range")
 	}
 	for _, r := range c.Repos {

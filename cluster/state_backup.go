@@ -94,7 +94,7 @@ func (s *Snapshot) Backups() *Backups { return &s.d.backups }
 
 // Readable reports whether the versions that a read at a timestamp needs are retained.
 func (s *Snapshot) Readable(at graph.Timestamp) bool {
-	return at >= s.d.time.Safepoint || s.d.time.pinned(at)
+	return at >= s.d.time.Safepoint || s.d.pins.has(at)
 }
 
 // StartBackup starts a backup or a restore. The safepoint stands still until it ends.

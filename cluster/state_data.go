@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"cmp"
-	"maps"
+	"errors"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/cluster/jobs"
@@ -18,14 +18,14 @@ const (
 	// LeaseMillis is how long an import keeps its lock without renewal.
 	LeaseMillis = 10_000
 
-	keptRevisions = 256  // per repository
+	keptRevisions = 256  // per repository; see state_history.go
 	keptEnded     = 1024 // imports that are no longer open
 	keptDeleted   = 64   // repositories that are no longer there
 	keptOfDeleted = 16   // revisions of each of those
 )
 
 // data is the whole state at one index. It is never changed once it is published: a command works
-// on a copy from clone, whose lists and maps are shared until own... or a copying set.
+// on a copy from clone, whose lists are shared until they are replaced by changed copies.
 type data struct {
 	applied   uint64
 	clusterID string
@@ -41,17 +41,17 @@ type data struct {
 	lastRepo  graph.RepoID
 	tasks
 	members
-	repos    map[graph.RepoID]*Repository // also those being imported first or deleted
-	names    map[string]graph.RepoID
-	claims   map[Package]Claim
+	pins     pinSet
+	repos    sortedMap[graph.RepoID, *Repository] // also those being imported first or deleted
+	names    sortedMap[string, graph.RepoID]
+	claims   sortedMap[Package, Claim]
 	imports  []*Import // open, sorted by id
 	ended    []ended   // oldest first
 	pending  []*outcome
 	tail     []*outcome
 	horizon  graph.Timestamp // before it, deleted repositories are no longer known
 	required []ShardIndex    // what a replica must have applied to serve any view
-
-	owned struct{ repos, names, claims bool } // maps that this copy has to itself
+	allKnown graph.Timestamp // no repository's known() is later; not stored
 }
 
 // tasks are what is to be done, step by step, by nodes and by workers.
@@ -69,50 +69,42 @@ type members struct {
 
 func newData() *data {
 	return &data{
-		repos:  map[graph.RepoID]*Repository{},
-		names:  map[string]graph.RepoID{},
-		claims: map[Package]Claim{},
+		pins:   newPinSet(nil),
+		repos:  newSortedMap[graph.RepoID, *Repository](cmp.Compare),
+		names:  newSortedMap[string, graph.RepoID](cmp.Compare),
+		claims: newSortedMap[Package, Claim](comparePackage),
 	}
 }
 
 // clone returns a copy that a command may change through the methods below.
 func (d *data) clone() *data {
 	c := *d
-	c.owned.repos, c.owned.names, c.owned.claims = false, false, false
 	return &c
 }
 
 // setRepo stores a repository, which must be a copy.
 func (d *data) setRepo(r *Repository) {
-	if !d.owned.repos {
-		d.repos, d.owned.repos = maps.Clone(d.repos), true
-	}
-	d.repos[r.ID] = r
+	d.repos.set(r.ID, r)
+	d.allKnown = max(d.allKnown, r.known())
 }
 
-func (d *data) dropRepo(id graph.RepoID) {
-	if !d.owned.repos {
-		d.repos, d.owned.repos = maps.Clone(d.repos), true
-	}
-	delete(d.repos, id)
-}
+// named returns the repository that has a name, or nil.
+func (d *data) named(name string) *Repository { return d.repos.get(d.names.get(name)) }
 
-// setName gives a name to a repository; id zero frees it.
-func (d *data) setName(name string, id graph.RepoID) {
-	if !d.owned.names {
-		d.names, d.owned.names = maps.Clone(d.names), true
+// load adds stored repositories, claims and pins to an empty state.
+func (d *data) load(repos []*Repository, claims []Claim, pins []Pin) error {
+	for _, r := range repos {
+		if d.setRepo(r); r.Deleted == 0 {
+			d.names.set(r.Name, r.ID)
+		}
 	}
-	if id == 0 {
-		delete(d.names, name)
-		return
+	for _, c := range claims {
+		d.claims.set(c.Package, c)
 	}
-	d.names[name] = id
-}
-
-func (d *data) ownClaims() {
-	if !d.owned.claims {
-		d.claims, d.owned.claims = maps.Clone(d.claims), true
+	if d.pins = newPinSet(pins); d.pins.byName.len() != len(pins) {
+		return errors.New("a pin is listed twice")
 	}
+	return d.check(len(repos), len(claims))
 }
 
 // openImport returns the position of an open import, -1 if it is not open.
@@ -143,20 +135,6 @@ func (d *data) findEnded(match func(ended) bool) (ended, bool) {
 		return ended{}, false
 	}
 	return d.ended[i], true
-}
-
-// sortedRepos returns all repositories, also unborn and deleted ones, sorted by id.
-func (d *data) sortedRepos() []*Repository {
-	return slices.SortedFunc(maps.Values(d.repos), func(a, b *Repository) int {
-		return cmp.Compare(a.ID, b.ID)
-	})
-}
-
-// sortedClaims returns the claims sorted by package.
-func (d *data) sortedClaims() []Claim {
-	return slices.SortedFunc(maps.Values(d.claims), func(a, b Claim) int {
-		return comparePackage(a.Package, b.Package)
-	})
 }
 
 func comparePackage(a, b Package) int {

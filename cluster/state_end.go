@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -76,7 +75,7 @@ func (d *data) checkSeals(c *CommitImport) error {
 }
 
 func (d *data) commitRevision(im *Import, at graph.Timestamp, c *CommitImport) {
-	r := *d.repos[im.Repo]
+	r := *d.repos.get(im.Repo)
 	r.Importing = 0
 	rev := r.Current()
 	if !im.Reindex {
@@ -86,75 +85,40 @@ func (d *data) commitRevision(im *Import, at graph.Timestamp, c *CommitImport) {
 	rev.Import, rev.Commit, rev.Search = im.ID, at, nil
 	c.recordCoverage(&r, &rev)
 	r.Count++
-	r.Revisions = append(slices.Clone(r.Revisions), rev)
-	r.forget(keptRevisions, d.time.pinnedAt())
+	// No copy is needed: earlier states never look past their own length, and only Apply appends.
+	r.Revisions = append(r.Revisions, rev)
+	if d.version < VersionHistory {
+		r.forget(keptRevisions, graph.MaxTimestamp, &d.pins)
+	}
 	d.setRepo(&r)
 	for _, p := range im.Packages {
-		if d.claims[p].Import == im.ID {
-			d.ownClaims()
-			d.claims[p] = Claim{Package: p, Repo: im.Repo}
+		if d.claims.get(p).Import == im.ID {
+			d.claims.set(p, Claim{Package: p, Repo: im.Repo})
 		}
 	}
-}
-
-// forget keeps only the last revisions, and of those before them what a view at a pin sees.
-func (r *Repository) forget(keep int, pins []graph.Timestamp) {
-	old := len(r.Revisions) - keep
-	if old <= 0 {
-		return
-	}
-	var kept []Revision
-	for i, rev := range r.Revisions[:old] {
-		seen := func(at graph.Timestamp) bool { return rev.Commit <= at && at < r.Revisions[i+1].Commit }
-		if slices.ContainsFunc(pins, seen) {
-			kept = append(kept, rev)
-			continue
-		}
-		r.Horizon = max(r.Horizon, rev.Commit)
-	}
-	r.Revisions = append(kept, r.Revisions[old:]...)
-}
-
-// known returns the timestamp from which on all revisions are remembered.
-func (r *Repository) known() graph.Timestamp {
-	for i := range r.Revisions {
-		if at := r.Revisions[i].Commit; r.Horizon != 0 && at > r.Horizon {
-			return at
-		}
-	}
-	return 0
 }
 
 // commitDeletion frees the name and the claims. What is left serves views before the deletion.
 func (d *data) commitDeletion(im *Import, at graph.Timestamp) {
-	r := *d.repos[im.Repo]
+	r := *d.repos.get(im.Repo)
 	r.Importing, r.Packages, r.Commits = 0, nil, nil
 	r.Deleted = at
-	d.time.keepPinned(r.ID, 0)
-	r.forget(keptOfDeleted, d.time.pinnedAt())
-	d.setRepo(&r)
-	d.setName(r.Name, 0)
-	d.ownClaims()
-	for _, c := range d.sortedClaims() {
+	d.pins.keepNewest(r.ID, 0)
+	d.names.delete(r.Name)
+	for c := range d.claims.values() {
 		if c.Repo == r.ID {
-			delete(d.claims, c.Package)
+			d.claims.delete(c.Package)
 		}
 	}
-	d.forgetDeleted()
-}
-
-// forgetDeleted drops the repositories that were deleted longest ago.
-func (d *data) forgetDeleted() {
-	var gone []*Repository
-	for _, r := range d.repos {
-		if r.Deleted != 0 {
-			gone = append(gone, r)
-		}
+	if d.version >= VersionHistory {
+		d.setRepo(&r)
+		return
 	}
-	slices.SortFunc(gone, func(a, b *Repository) int { return cmp.Compare(a.Deleted, b.Deleted) })
-	for _, r := range gone[:max(0, len(gone)-keptDeleted)] {
-		d.horizon = max(d.horizon, r.Deleted)
-		d.dropRepo(r.ID)
+	r.forget(keptOfDeleted, graph.MaxTimestamp, &d.pins)
+	d.setRepo(&r)
+	for _, gone := range d.surplusDeleted() {
+		d.horizon = max(d.horizon, gone.Deleted)
+		d.repos.delete(gone.ID)
 	}
 }
 
@@ -179,15 +143,14 @@ func (d *data) abort(i int, reason string) {
 		reason = "no reason given"
 	}
 	for _, p := range im.Packages {
-		if d.claims[p].Import == im.ID {
-			d.ownClaims()
-			delete(d.claims, p)
+		if d.claims.get(p).Import == im.ID {
+			d.claims.delete(p)
 		}
 	}
-	r := *d.repos[im.Repo]
+	r := *d.repos.get(im.Repo)
 	if r.Importing = 0; r.Count == 0 { // its first import: there is no such repository
-		d.dropRepo(r.ID)
-		d.setName(r.Name, 0)
+		d.repos.delete(r.ID)
+		d.names.delete(r.Name)
 	} else {
 		d.setRepo(&r)
 	}
@@ -209,7 +172,9 @@ func (c *Expire) apply(d *data) (any, error) {
 	if err := d.mustBeFounded(); err != nil {
 		return nil, err
 	}
-	d.time.expirePins(c.NowMillis)
+	for _, name := range d.pins.expired(c.NowMillis) {
+		d.pins.remove(name)
+	}
 	d.jobs.Expire(c.NowMillis, c.LeadingMillis)
 	var out ExpireResult
 	for _, im := range slices.Clone(d.imports) {

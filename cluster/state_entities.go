@@ -97,10 +97,8 @@ func (r *Repository) At(at graph.Timestamp) (Revision, bool) {
 	if r.Deleted != 0 && r.Deleted <= at {
 		return Revision{}, false
 	}
-	for i := len(r.Revisions) - 1; i >= 0; i-- {
-		if r.Revisions[i].Commit <= at {
-			return r.Revisions[i], true
-		}
+	if n := r.committedBy(at); n > 0 {
+		return r.Revisions[n-1], true
 	}
 	return Revision{}, false
 }

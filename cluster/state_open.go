@@ -16,9 +16,9 @@ func (c *OpenImport) apply(d *data) (any, error) {
 		return nil, conflict("request %s opened import %s, which has ended: %s", c.RequestID,
 			e.Import, e.how()).WithRemedy("open a new import")
 	}
-	id, exists := d.names[c.RepoName]
-	if exists && d.repos[id].Importing != 0 {
-		return c.again(d, d.openImport(d.repos[id].Importing))
+	id, exists := d.names.lookup(c.RepoName)
+	if exists && d.repos.get(id).Importing != 0 {
+		return c.again(d, d.openImport(d.repos.get(id).Importing))
 	}
 	if (c.Delete || c.Reindex) && !exists {
 		return nil, notFound("repository %q does not exist", c.RepoName)
@@ -29,7 +29,7 @@ func (c *OpenImport) apply(d *data) (any, error) {
 	}
 	repo := Repository{Name: c.RepoName}
 	if exists {
-		repo = *d.repos[id]
+		repo = *d.repos.get(id)
 	}
 	if err := firstError(c.asExpected(&repo), c.sameRepository(&repo),
 		c.notOlder(&repo)); err != nil {
@@ -38,7 +38,7 @@ func (c *OpenImport) apply(d *data) (any, error) {
 	if !exists {
 		d.lastRepo++
 		repo.ID = d.lastRepo
-		d.setName(repo.Name, repo.ID)
+		d.names.set(repo.Name, repo.ID)
 	}
 	inputs, err := c.resolved(d)
 	if err != nil {
@@ -125,7 +125,7 @@ func (c *OpenImport) notOlder(r *Repository) error {
 func (c *OpenImport) resolved(d *data) ([]Input, error) {
 	var out []Input
 	for _, ref := range c.Inputs {
-		r := d.repos[d.names[ref.Repo]]
+		r := d.named(ref.Repo)
 		if r == nil || r.Name == c.RepoName {
 			return nil, notFound("input %q does not name another repository", ref.Repo)
 		}
@@ -168,11 +168,10 @@ func (c *OpenImport) start(d *data, repo *Repository) *Import {
 	}
 	im.Packages, im.Commits = normalPackages(c.Packages), slices.Clone(c.Commits)
 	for _, p := range im.Packages {
-		claim, taken := d.claims[p]
+		claim, taken := d.claims.lookup(p)
 		switch {
 		case !taken:
-			d.ownClaims()
-			d.claims[p] = Claim{Package: p, Repo: repo.ID, Import: im.ID}
+			d.claims.set(p, Claim{Package: p, Repo: repo.ID, Import: im.ID})
 		case claim.Repo != repo.ID:
 			im.Foreign = append(im.Foreign, Claim{Package: p, Repo: claim.Repo})
 		}

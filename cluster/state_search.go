@@ -106,7 +106,7 @@ func hasModel(models []EmbeddingModel, id string) bool {
 // those with an import that began before the model was chosen.
 func (d *data) awaitingModel(id string) []string {
 	var names []string
-	for _, r := range d.sortedRepos() {
+	for _, r := range d.repos.list() {
 		coverage := r.Current().Search
 		lacks := coverage != nil && !coverage.Has(id)
 		if r.Deleted == 0 && (lacks || r.Importing != 0 && r.Importing <= d.embedding.Since) {

@@ -3,7 +3,6 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/cluster/jobs"
@@ -53,12 +52,13 @@ type storedMembers struct {
 
 // Encode returns the state as bytes for State.Restore. Equal states give equal bytes.
 func (s *Snapshot) Encode() ([]byte, error) {
-	d := s.d
+	d, times := s.d, s.d.time
+	times.Pins = s.Pins()
 	body, err := json.Marshal(&stored{
 		Applied: d.applied, ClusterID: d.clusterID, Name: d.name, Founded: d.founded, RF: d.rf,
-		Map: d.shards, Time: d.time, Operators: d.operators, Jobs: d.jobs, LastRepo: d.lastRepo,
+		Map: d.shards, Time: times, Operators: d.operators, Jobs: d.jobs, LastRepo: d.lastRepo,
 		Horizon: d.horizon, storedMembers: storedMembers{d.nodes, d.meta, d.forgotten},
-		Repos: d.sortedRepos(), Claims: d.sortedClaims(),
+		Repos: d.repos.list(), Claims: d.claims.list(),
 		Imports: d.imports, Ended: d.ended, Pending: d.pending, Tail: d.tail, Required: d.required,
 		Version: d.version, Embedding: d.embedding, Policy: d.policy, Backups: d.backups,
 	})
@@ -104,20 +104,10 @@ func decodeSnapshot(b []byte) (*data, error) {
 		imports: st.Imports, ended: st.Ended,
 		pending: st.Pending, tail: st.Tail, required: st.Required, version: st.Version,
 		embedding: st.Embedding, policy: st.Policy, backups: st.Backups,
-		repos:  map[graph.RepoID]*Repository{},
-		names:  map[string]graph.RepoID{},
-		claims: map[Package]Claim{},
 	}
-	for _, c := range st.Claims {
-		d.claims[c.Package] = c
-	}
-	for _, r := range st.Repos {
-		d.repos[r.ID] = r
-		if r.Deleted == 0 {
-			d.names[r.Name] = r.ID
-		}
-	}
-	return d, d.check(len(st.Repos), len(st.Claims))
+	empty := newData()
+	d.repos, d.names, d.claims, d.time.Pins = empty.repos, empty.names, empty.claims, nil
+	return d, d.load(st.Repos, st.Claims, st.Time.Pins)
 }
 
 // check verifies what the rest of the code takes for granted.
@@ -129,14 +119,14 @@ func (d *data) check(repos, claims int) error {
 		if err := d.meta.validateReplicas(); err != nil {
 			return fmt.Errorf("meta group: %w", err)
 		}
-	} else if len(d.repos)+len(d.nodes)+len(d.shards.Shards) > 0 {
+	} else if d.repos.len()+len(d.nodes)+len(d.shards.Shards) > 0 {
 		return fmt.Errorf("it has content but no cluster id")
 	}
-	if len(d.repos) != repos || len(d.claims) != claims {
+	if d.repos.len() != repos || d.claims.len() != claims {
 		return fmt.Errorf("a repository or a claim is listed twice")
 	}
 	live := 0
-	for id, r := range d.repos {
+	for id, r := range d.repos.from(0) {
 		if id == 0 || id > d.lastRepo {
 			return fmt.Errorf("repository id %d was never given", id)
 		}
@@ -147,16 +137,16 @@ func (d *data) check(repos, claims int) error {
 			live++
 		}
 	}
-	if live != len(d.names) {
+	if live != d.names.len() {
 		return fmt.Errorf("two repositories have one name")
 	}
 	for _, im := range d.imports {
-		if r := d.repos[im.Repo]; r == nil || r.Importing != im.ID || im.ID > d.time.Last {
+		if r := d.repos.get(im.Repo); r == nil || r.Importing != im.ID || im.ID > d.time.Last {
 			return fmt.Errorf("import %s does not belong to repository %d", im.ID, im.Repo)
 		}
 	}
-	for c := range maps.Values(d.claims) {
-		if d.repos[c.Repo] == nil {
+	for c := range d.claims.values() {
+		if d.repos.get(c.Repo) == nil {
 			return fmt.Errorf("package %q is claimed by repository %d, which does not exist", c.Name,
 				c.Repo)
 		}

@@ -144,7 +144,7 @@ func TestHistoryIsBounded(t *testing.T) {
 	if _, err := m.Snapshot().View(first); !graph.IsKind(err, graph.KindNotFound) {
 		t.Fatalf("a forgotten revision: %v", err)
 	}
-	if v, err := m.Snapshot().View(r.Revisions[0].Commit); err != nil || len(v.Revisions) != 1 {
+	if v, err := m.Snapshot().View(r.Revisions[0].Commit); err != nil || len(v.Revisions()) != 1 {
 		t.Fatalf("the oldest one remembered: %v, %v", v, err)
 	}
 	for i := range keptEnded + 10 {
@@ -171,7 +171,7 @@ func TestPinnedRevisionsAreRemembered(t *testing.T) {
 		}
 	}
 	v, err := m.Snapshot().View(commits[5])
-	if err != nil || len(v.Revisions) != 1 || v.Revisions[0].Commit != commits[5] {
+	if err != nil || len(v.Revisions()) != 1 || v.Revisions()[0].Commit != commits[5] {
 		t.Errorf("at the pin: %v, %v", v, err)
 	}
 	for _, i := range []int{4, 6, 10} {
@@ -179,7 +179,7 @@ func TestPinnedRevisionsAreRemembered(t *testing.T) {
 			t.Errorf("at commit %d, which is forgotten: %v, %v", i, v, err)
 		}
 	}
-	if v, err := m.Snapshot().View(commits[11]); err != nil || v.Revisions[0].Commit != commits[11] {
+	if v, err := m.Snapshot().View(commits[11]); err != nil || v.Revisions()[0].Commit != commits[11] {
 		t.Errorf("at the oldest that is not: %v, %v", v, err)
 	}
 	pin := &AddPin{Name: "q", At: commits[4], NowMillis: 1}
@@ -204,7 +204,7 @@ func TestDeletedRepositoriesAreBounded(t *testing.T) {
 		}
 		m.commit(r.Import, 1)
 	}
-	if n := len(m.Snapshot().d.repos); n != keptDeleted {
+	if n := m.Snapshot().d.repos.len(); n != keptDeleted {
 		t.Fatalf("%d repositories remembered", n)
 	}
 	if _, err := m.Snapshot().View(before); !graph.IsKind(err, graph.KindNotFound) {
@@ -291,7 +291,7 @@ func randomCommand(rng *rand.Rand, ids []graph.Timestamp) Command {
 // checkState checks C3, C4, C6 and C7.
 func checkState(t *testing.T, s *Snapshot, seen map[graph.Timestamp]bool) {
 	t.Helper()
-	if err := s.d.check(len(s.d.repos), len(s.d.claims)); err != nil {
+	if err := s.d.check(s.d.repos.len(), s.d.claims.len()); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range s.Claims() {
@@ -304,7 +304,7 @@ func checkState(t *testing.T, s *Snapshot, seen map[graph.Timestamp]bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, r := range v.Revisions {
+	for _, r := range v.Revisions() {
 		if r.Commit.IsImport() || r.Commit > s.LastCommit() || r.Import >= r.Commit {
 			t.Fatalf("revision %+v of a view at %s", r, v.At)
 		}

@@ -1,15 +1,8 @@
 package cluster
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/codegraphdb/codegraph/graph"
 )
-
-const maxPins = 256
 
 // timeline is what the state knows of time. It is stored.
 type timeline struct {
@@ -17,7 +10,7 @@ type timeline struct {
 	LastCommit graph.Timestamp `json:"last_commit"` // of a revision
 	Window     graph.Timestamp `json:"window"`      // up to which the oracle may have granted
 	Safepoint  graph.Timestamp `json:"safepoint"`   // below it versions may be gone, but for pins
-	Pins       []Pin           `json:"pins"`        // sorted by name
+	Pins       []Pin           `json:"pins"`        // only in snapshots: see data.pins
 	// Transactions: there may be some. Every one of them commits above what was given before.
 	Transactions bool `json:"transactions,omitempty"`
 }
@@ -29,12 +22,6 @@ type Pin struct {
 	ExpiresMillis int64           `json:"expires,omitempty"` // zero: never
 	AddedMillis   int64           `json:"added"`
 }
-
-func (p Pin) expired(nowMillis int64) bool {
-	return p.ExpiresMillis != 0 && p.ExpiresMillis <= nowMillis
-}
-
-func comparePin(p Pin, name string) int { return cmp.Compare(p.Name, name) }
 
 // ExtendWindow reserves timestamps: the oracle of the leader may grant up to Until once this is
 // applied, and every leader after it grants above it only.
@@ -152,28 +139,27 @@ func (c *AddPin) apply(d *data) (any, error) {
 		return nil, err
 	}
 	t := &d.time
-	i, found := slices.BinarySearchFunc(t.Pins, c.Name, comparePin)
+	old, found := d.pins.byName.lookup(c.Name)
 	switch {
-	case found && t.Pins[i].At != c.At:
-		return nil, conflict("pin %q is at %s, not at %s", c.Name, t.Pins[i].At, c.At).
+	case found && old.At != c.At:
+		return nil, conflict("pin %q is at %s, not at %s", c.Name, old.At, c.At).
 			WithRemedy("remove it first, or choose another name")
 	case found:
-		t.Pins = slices.Clone(t.Pins)
-		t.Pins[i].ExpiresMillis = c.ExpiresMillis
+		old.ExpiresMillis = c.ExpiresMillis
+		d.pins.put(old)
 		return NoResult{}, nil
-	case c.At < t.Safepoint && !t.pinned(c.At):
+	case c.At < t.Safepoint && !d.pins.has(c.At):
 		return nil, notFound("versions before %s may be gone: %s cannot be pinned", t.Safepoint, c.At)
 	case d.unknownAt(c.At) != nil:
 		return nil, notFound("the revision of repository %q at %s is no longer known: it cannot be "+
 			"pinned", d.unknownAt(c.At).Name, c.At)
 	case c.At > t.Window:
 		return nil, invalid("timestamp %s is in the future", c.At)
-	case len(t.Pins) >= maxPins:
-		return nil, graph.Errorf(opApply, graph.KindLimit, "there are %d pins (limit %d)", len(t.Pins),
-			maxPins).WithRemedy("remove some")
+	case d.version < VersionHistory && d.pins.byName.len() >= maxPins:
+		return nil, graph.Errorf(opApply, graph.KindLimit, "there are %d pins (limit %d)",
+			d.pins.byName.len(), maxPins).WithRemedy("run `cgctl upgrade finalize` to lift the limit")
 	}
-	t.Pins = slices.Insert(slices.Clone(t.Pins), i, Pin{Name: c.Name, At: c.At,
-		ExpiresMillis: c.ExpiresMillis, AddedMillis: c.NowMillis})
+	d.pins.put(Pin{Name: c.Name, At: c.At, ExpiresMillis: c.ExpiresMillis, AddedMillis: c.NowMillis})
 	return NoResult{}, nil
 }
 
@@ -181,9 +167,7 @@ func (c *RemovePin) apply(d *data) (any, error) {
 	if err := d.mustBeFounded(); err != nil {
 		return nil, err
 	}
-	if i, found := slices.BinarySearchFunc(d.time.Pins, c.Name, comparePin); found {
-		d.time.Pins = slices.Delete(slices.Clone(d.time.Pins), i, i+1)
-	}
+	d.pins.remove(c.Name)
 	return NoResult{}, nil
 }
 
@@ -196,54 +180,15 @@ func (c *AdvanceSafepoint) apply(d *data) (any, error) {
 			limit)
 	}
 	d.time.Safepoint = max(d.time.Safepoint, c.To)
+	if d.version >= VersionHistory {
+		d.trimHistory()
+	}
 	return NoResult{}, nil
-}
-
-// revisionPin is the beginning of the names of a repository's pinned revisions.
-func revisionPin(repo graph.RepoID) string { return fmt.Sprintf("%d@", repo) }
-
-// pinRevision keeps a revision readable, as the last of so many of its repository.
-func (d *data) pinRevision(im *Import, at graph.Timestamp, c *CommitImport) error {
-	name := revisionPin(im.Repo) + im.Revision
-	t := &d.time
-	t.Pins = slices.DeleteFunc(slices.Clone(t.Pins), func(p Pin) bool { return p.Name == name })
-	t.keepPinned(im.Repo, int(c.PinLast)-1)
-	_, err := (&AddPin{Name: name, At: at, NowMillis: c.NowMillis}).apply(d)
-	return err
-}
-
-// keepPinned lets go of all but the newest pinned revisions of a repository.
-func (t *timeline) keepPinned(repo graph.RepoID, most int) {
-	var pinned []graph.Timestamp
-	own := func(p Pin) bool { return strings.HasPrefix(p.Name, revisionPin(repo)) }
-	for _, p := range t.Pins {
-		if own(p) {
-			pinned = append(pinned, p.At)
-		}
-	}
-	if len(pinned) <= most {
-		return
-	}
-	slices.Sort(pinned)
-	gone := pinned[len(pinned)-most-1]
-	t.Pins = slices.DeleteFunc(slices.Clone(t.Pins), func(p Pin) bool {
-		return own(p) && p.At <= gone
-	})
-}
-
-// expirePins drops the pins whose time is over.
-func (t *timeline) expirePins(nowMillis int64) {
-	t.Pins = slices.DeleteFunc(slices.Clone(t.Pins), func(p Pin) bool { return p.expired(nowMillis) })
-}
-
-func (t *timeline) pinned(at graph.Timestamp) bool {
-	return slices.ContainsFunc(t.Pins, func(p Pin) bool { return p.At == at })
 }
 
 // check verifies what the rest of the code takes for granted.
 func (t *timeline) check() error {
-	sorted := slices.IsSortedFunc(t.Pins, func(a, b Pin) int { return comparePin(a, b.Name) })
-	if !sorted || t.LastCommit > t.Last || t.Last&^1 > t.Window || t.Safepoint > t.Window {
+	if t.LastCommit > t.Last || t.Last&^1 > t.Window || t.Safepoint > t.Window {
 		return invalid("times are out of order: last commit %s, last %s, window %s, safepoint %s",
 			t.LastCommit, t.Last, t.Window, t.Safepoint)
 	}
@@ -268,22 +213,13 @@ func (d *data) readFrom(at graph.Timestamp) graph.Timestamp {
 func (s *Snapshot) Window() graph.Timestamp { return s.d.time.Window }
 
 // Pins returns the pins, sorted by name.
-func (s *Snapshot) Pins() []Pin { return s.d.time.Pins }
+func (s *Snapshot) Pins() []Pin { return s.d.pins.byName.list() }
 
 // Retained returns what may be collected: what no view from the safepoint on sees and no view at
 // one of the pinned timestamps, which are sorted. Both belong together: a pin is never added below
 // the safepoint.
 func (s *Snapshot) Retained() (safepoint graph.Timestamp, pinned []graph.Timestamp) {
-	return s.d.time.Safepoint, s.d.time.pinnedAt()
-}
-
-func (t *timeline) pinnedAt() []graph.Timestamp {
-	var out []graph.Timestamp
-	for _, p := range t.Pins {
-		out = append(out, p.At)
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return s.d.time.Safepoint, s.d.pins.times()
 }
 
 // Settled returns the timestamp at which everything that imports have committed is seen and that is
@@ -312,11 +248,11 @@ func (s *Snapshot) Safepoint(retained graph.Timestamp) graph.Timestamp {
 		forgotten = forgotten || at > retained
 	}
 	horizon(s.d.horizon)
-	for _, r := range s.d.repos {
+	for r := range s.d.repos.values() {
 		horizon(r.Horizon)
 		commit(r.Deleted)
-		for i := range r.Revisions {
-			commit(r.Revisions[i].Commit)
+		if n := r.committedBy(retained); n > 0 {
+			commit(r.Revisions[n-1].Commit)
 		}
 	}
 	if forgotten { // many commits ago: nobody reads there any more

@@ -257,7 +257,7 @@ func (r *transcript) view() string {
 	for _, s := range v.MinApplied {
 		fmt.Fprintf(&b, "shard %d applied %d\n", s.Shard, s.Index)
 	}
-	for _, rev := range v.Revisions {
+	for _, rev := range v.Revisions() {
 		fmt.Fprintf(&b, "repo %d %s %s files=%d\n", rev.Repo, rev.Name, rev.Revision.Revision,
 			rev.Stats.Files)
 	}

@@ -20,6 +20,9 @@ const (
 	VersionPlacement = VersionSearch
 	// VersionBackup adds backup tasks and restores. It is part of the same release.
 	VersionBackup = VersionSearch
+	// VersionHistory keeps revisions for the whole retention period and limits pins per repository.
+	// It is part of the same release.
+	VersionHistory = VersionSearch
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = VersionSearch

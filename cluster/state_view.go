@@ -19,10 +19,11 @@ type Snapshot struct {
 
 	latest     sync.Once
 	latestView *ViewInfo
+	current    func() []ViewRevision // of all views from the last commit on
 }
 
 func newSnapshot(d *data) *Snapshot {
-	return &Snapshot{d: d, superseded: make(chan struct{})}
+	return &Snapshot{d: d, superseded: make(chan struct{}), current: d.revisionsAt(d.time.LastCommit)}
 }
 
 // Changed returns a channel that is closed when a newer state is there.
@@ -67,26 +68,22 @@ func compareNode(n Node, id string) int { return cmp.Compare(n.ID, id) }
 // Repositories returns the repositories that have a revision or are being imported for the first
 // time (Current then is the zero Revision), sorted by name.
 func (s *Snapshot) Repositories() []*Repository {
-	out := make([]*Repository, 0, len(s.d.names))
-	for _, r := range s.d.sortedRepos() {
-		if r.Deleted == 0 {
-			out = append(out, r)
-		}
+	out := make([]*Repository, 0, s.d.names.len())
+	for id := range s.d.names.values() {
+		out = append(out, s.d.repos.get(id))
 	}
-	slices.SortFunc(out, func(a, b *Repository) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 
 // Repository returns the repository that has a name.
 func (s *Snapshot) Repository(name string) (*Repository, bool) {
-	r, ok := s.d.repos[s.d.names[name]]
-	return r, ok
+	r := s.d.named(name)
+	return r, r != nil
 }
 
 // RepositoryByID returns the repository with an id, also one deleted not long ago.
 func (s *Snapshot) RepositoryByID(id graph.RepoID) (*Repository, bool) {
-	r, ok := s.d.repos[id]
-	return r, ok
+	return s.d.repos.lookup(id)
 }
 
 // Imports returns the open imports, oldest first.
@@ -102,15 +99,14 @@ func (s *Snapshot) Import(id graph.Timestamp) (*Import, bool) {
 }
 
 // Claims returns the claims, tentative ones too, sorted by package.
-func (s *Snapshot) Claims() []Claim { return s.d.sortedClaims() }
+func (s *Snapshot) Claims() []Claim { return s.d.claims.list() }
 
 // NeedsExpire tells whether Expire with these arguments would change anything.
 func (s *Snapshot) NeedsExpire(nowMillis, leadingMillis int64) bool {
-	expired := func(p Pin) bool { return p.expired(nowMillis) }
 	ended := func(im *Import) bool {
 		return clockWasAhead(im, nowMillis) || leaseEnded(im, nowMillis, leadingMillis)
 	}
-	return slices.ContainsFunc(s.d.time.Pins, expired) ||
+	return len(s.d.pins.expired(nowMillis)) > 0 ||
 		slices.ContainsFunc(s.d.imports, ended) || s.d.jobs.NeedsExpire(nowMillis, leadingMillis)
 }
 
@@ -144,7 +140,31 @@ type ViewInfo struct {
 	// MinApplied is the index of each shard's log that a replica must have applied, sorted by
 	// shard. Shards that are not listed have no requirement.
 	MinApplied []ShardIndex
-	Revisions  []ViewRevision // sorted by repository name
+
+	state     *data
+	revisions func() []ViewRevision
+}
+
+// RepoName returns the name of a repository that the view sees, or "".
+func (v *ViewInfo) RepoName(id graph.RepoID) string {
+	if v.state == nil {
+		return ""
+	}
+	if r := v.state.repos.get(id); r != nil {
+		if _, seen := r.At(v.At); seen {
+			return r.Name
+		}
+	}
+	return ""
+}
+
+// Revisions returns the revision of every repository, sorted by name. The list is built on first
+// use, so views that do not need it cost nothing per repository.
+func (v *ViewInfo) Revisions() []ViewRevision {
+	if v.revisions == nil {
+		return nil
+	}
+	return v.revisions()
 }
 
 // ViewRevision is the revision of a repository that a view sees.
@@ -198,7 +218,7 @@ func (s *Snapshot) view(at graph.Timestamp) (*ViewInfo, error) {
 		return s.latestView, nil
 	case at.IsImport():
 		return nil, graph.Errorf(opView, graph.KindInvalid, "%s is an import id, not a timestamp", at)
-	case at < s.d.time.Safepoint && !s.d.time.pinned(at):
+	case at < s.d.time.Safepoint && !s.d.pins.has(at):
 		return nil, graph.Errorf(opView, graph.KindNotFound,
 			"versions before %s were garbage collected, and %s is not pinned",
 			s.d.time.Safepoint, at).WithRemedy("query at that timestamp or later")
@@ -213,22 +233,11 @@ func (s *Snapshot) view(at graph.Timestamp) (*ViewInfo, error) {
 	return s.makeView(at), nil
 }
 
-// unknownAt returns a repository whose revision at a timestamp is no longer known. What a pin sees
-// was kept.
-func (d *data) unknownAt(at graph.Timestamp) *Repository {
-	if d.time.pinned(at) {
-		return nil
-	}
-	for _, r := range d.sortedRepos() {
-		if at < r.known() {
-			return r
-		}
-	}
-	return nil
-}
-
 func (s *Snapshot) makeView(at graph.Timestamp) *ViewInfo {
-	v := &ViewInfo{At: at, MinApplied: s.d.required}
+	v := &ViewInfo{At: at, MinApplied: s.d.required, state: s.d, revisions: s.current}
+	if at < s.d.time.LastCommit {
+		v.revisions = s.d.revisionsAt(at)
+	}
 	for _, list := range [][]*outcome{s.d.tail, s.d.pending} {
 		for _, o := range list {
 			if o.Commit != 0 && o.Commit <= at {
@@ -239,13 +248,21 @@ func (s *Snapshot) makeView(at graph.Timestamp) *ViewInfo {
 	slices.SortFunc(v.Outcomes, func(a, b graph.Outcome) int {
 		return cmp.Compare(a.Import, b.Import)
 	})
-	for _, r := range s.d.repos {
-		if rev, ok := r.At(at); ok {
-			v.Revisions = append(v.Revisions, ViewRevision{r.ID, r.Name, rev})
-		}
-	}
-	slices.SortFunc(v.Revisions, func(a, b ViewRevision) int {
-		return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.Repo, b.Repo))
-	})
 	return v
+}
+
+// revisionsAt returns a function that lists, once, the revisions seen at a timestamp.
+func (d *data) revisionsAt(at graph.Timestamp) func() []ViewRevision {
+	repos := d.repos
+	return sync.OnceValue(func() (list []ViewRevision) {
+		for r := range repos.values() {
+			if rev, ok := r.At(at); ok {
+				list = append(list, ViewRevision{r.ID, r.Name, rev})
+			}
+		}
+		slices.SortFunc(list, func(a, b ViewRevision) int {
+			return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.Repo, b.Repo))
+		})
+		return list
+	})
 }

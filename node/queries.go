@@ -36,7 +36,7 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 	src := f.node.newSource(view, o.GetAllowPartial())
 	src.priority = o.GetPriority()
 	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable}
-	for _, r := range view.Revisions {
+	for _, r := range view.Revisions() {
 		rev := query.Revision{Repo: r.Repo, Name: r.Name,
 			Revision: r.Revision.Revision, Timestamp: r.Commit, Files: r.Stats.Files,
 			Skipped: r.Stats.SkippedFiles, Partial: r.Stats.PartialFiles,

@@ -46,7 +46,7 @@ func (b *searchBackend) Enabled(ctx context.Context) error { return b.src.node.r
 
 func (b *searchBackend) chosenModel() cluster.EmbeddingModel {
 	if b.model.ID == "" {
-		b.model = embedding.ForView(b.src.node.meta.state.Snapshot().Embedding(), b.src.view.Revisions)
+		b.model = embedding.ForView(b.src.node.meta.state.Snapshot().Embedding(), b.src.view.Revisions())
 	}
 	return b.model
 }

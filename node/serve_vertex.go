@@ -177,11 +177,7 @@ func (r *vertexRead) answer(i int, v *graph.Vertex, at graph.Timestamp,
 	}
 	sym := query.Symbol{Vertex: *v}
 	if view != nil {
-		for j := range view.Revisions {
-			if view.Revisions[j].Repo == v.Repo {
-				sym.RepoName = view.Revisions[j].Name
-			}
-		}
+		sym.RepoName = view.RepoName(v.Repo)
 	}
 	a.Symbol = wire.Symbol(&sym)
 	return a

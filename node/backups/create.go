@@ -22,7 +22,7 @@ const baseLifetime = 8 * 24 * time.Hour
 
 const (
 	basePin  = "backup-"
-	maxBases = 4 // locations with a pin; ingests need the cluster's other pins
+	maxBases = 4 // locations with a pin; each delays garbage collection
 )
 
 // cut is one timestamp across the catalog and all shards.
@@ -48,7 +48,7 @@ func (t *task) write(ctx context.Context) error {
 		return err
 	}
 	m := &backup.Manifest{ID: t.Backup, ClusterID: c.state.ClusterID(), Scheduled: t.Keep > 0}
-	for _, r := range c.view.Revisions {
+	for _, r := range c.view.Revisions() {
 		m.Repositories = append(m.Repositories,
 			backup.Repository{Name: r.Name, Revision: r.Revision.Revision})
 	}

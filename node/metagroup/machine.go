@@ -61,8 +61,7 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	if at := m.seen.Load(); at < m.known {
 		return nil, fmt.Errorf("meta group: the replica is at entry %d, the state at %d", at, m.known)
 	}
-	data, err := m.state.Snapshot().Encode()
-	return encoded(data), err
+	return frozen{m.state.Snapshot()}, nil
 }
 
 // Restore implements raft.FSM.
@@ -84,12 +83,16 @@ func (m *machine) Restore(rc io.ReadCloser) error {
 	return m.state.Restore(data)
 }
 
-// encoded is an encoded state.
-type encoded []byte
+// frozen is an immutable state. Raft calls Persist beside Apply, so encoding does not delay it.
+type frozen struct{ state *cluster.Snapshot }
 
 // Persist implements raft.FSMSnapshot.
-func (s encoded) Persist(sink raft.SnapshotSink) error {
-	if _, err := sink.Write(s); err != nil {
+func (s frozen) Persist(sink raft.SnapshotSink) error {
+	data, err := s.state.Encode()
+	if err == nil {
+		_, err = sink.Write(data)
+	}
+	if err != nil {
 		sink.Cancel()
 		return err
 	}
@@ -97,4 +100,4 @@ func (s encoded) Persist(sink raft.SnapshotSink) error {
 }
 
 // Release implements raft.FSMSnapshot.
-func (s encoded) Release() {}
+func (s frozen) Release() {}

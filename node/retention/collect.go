@@ -58,7 +58,10 @@ func due(st *shard.Stats, safepoint graph.Timestamp, pins []graph.Timestamp) boo
 	if safepoint < st.Safepoint {
 		return false
 	}
-	gone := func(p graph.Timestamp) bool { return !slices.Contains(pins, p) }
+	gone := func(p graph.Timestamp) bool {
+		_, kept := slices.BinarySearch(pins, p)
+		return !kept
+	}
 	return st.Due != 0 && st.Due <= safepoint || slices.ContainsFunc(st.Pins, gone)
 }
 

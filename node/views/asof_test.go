@@ -79,7 +79,7 @@ func TestAsOfCommit(t *testing.T) {
 		if err != nil || at != want {
 			t.Errorf("%s is seen at %s, %v; want %s", commit, at, err, want)
 		}
-		if v, err := s.View(at); err != nil || v.Revisions[0].Revision.Revision != commit {
+		if v, err := s.View(at); err != nil || v.Revisions()[0].Revision.Revision != commit {
 			t.Errorf("%s: the view at %s is %v, %v", commit, at, v, err)
 		}
 	}
