@@ -71,6 +71,11 @@ e2e-backup: build ## back up to a real S3 server under load and faults, and rest
 	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-s3.sh go test -tags s3server -count=1 -run 'S3$$' \
 		./backup/store ./chaos
 
+.PHONY: e2e-upgrade
+e2e-upgrade: build ## roll from the previous release and back under load, and reject bad releases
+	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) go test -tags compat,e2e -count=1 -v \
+		-timeout 30m -run '^TestE2E' ./compat
+
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
 	scripts/compat.sh

@@ -52,6 +52,7 @@ func start(t *testing.T, releases ...release) *cluster {
 		Binary: current.path("bin", "codegraphd"), Args: []string{"--shards=4", "--workers=0"},
 		Launch: func(node int, cmd *exec.Cmd) error {
 			cmd.Path = c.releases[node].path("bin", "codegraphd")
+			cmd.Args[0] = cmd.Path
 			cmd.Env = append(cmd.Environ(), "CODEGRAPH_SNAPSHOT_BYTES=64KiB")
 			if node == 1 { // replicas must agree across instruction sets
 				cmd.Env = append(cmd.Env, "CODEGRAPH_SIMD=go")
@@ -106,10 +107,15 @@ func (c *cluster) wantExit(node int, text string) {
 	}
 }
 
-func (c *cluster) run(program string, args ...string) (stdout, stderr string, err error) {
+func (c *cluster) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(c.ctx, program, args...)
 	cmd.Env = []string{"HOME=" + c.home, "PATH=" + os.Getenv("PATH"),
 		"CGCTL_ADDRESS=" + strings.Join(c.Addresses(), ",")}
+	return cmd
+}
+
+func (c *cluster) run(program string, args ...string) (stdout, stderr string, err error) {
+	cmd := c.command(program, args...)
 	var out, diagnostics strings.Builder
 	cmd.Stdout, cmd.Stderr = &out, &diagnostics
 	err = cmd.Run()

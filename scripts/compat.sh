@@ -5,18 +5,10 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 APIDIFF=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
-previous=$(<compat/PREVIOUS)
-old=${XDG_CACHE_HOME:-$HOME/.cache}/codegraph/compat/$previous
+old=$(scripts/previous-release.sh)
 
-if ! git cat-file -e "$previous^{commit}" 2>/dev/null; then
-	echo "compat: commit $previous is not in this clone; run git fetch --unshallow" >&2
-	exit 1
-fi
 if [[ ! -f $old/built ]]; then
-	echo "compat: building ${previous:0:7} in $old"
 	mkdir -p "$old/api-exports"
-	git archive "$previous" | tar -x -C "$old"
-	make --no-print-directory -C "$old" build VERSION="${previous:0:7}"
 	GOBIN=$old/bin go install "$APIDIFF"
 	(
 		cd "$old"

@@ -166,9 +166,10 @@ const layers = `
 5 | node node/settings graph internal/units internal/buildinfo < cmd/codegraphd
 5 | graph                                 < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
+5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
     cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
-    backup/store < cmd/cgctl
+    backup/store cmd/cgctl/rollout < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint
@@ -180,7 +181,7 @@ const layers = `
 5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
     codegraph node/wire internal/localcluster < internal/tck
 5 |                                       < internal/stdapi
-5 | codegraph internal/localcluster       < compat
+5 | codegraph api api/... internal/localcluster < compat
 `
 
 // testLayers says what the tests of a package may import beyond what its code may: drivers that

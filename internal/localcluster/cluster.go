@@ -295,7 +295,7 @@ func (c *Cluster) WaitNodeReady(ctx context.Context, i int) error {
 		if ok {
 			return nil
 		}
-		if !c.between(i) && c.PID(i) == 0 {
+		if c.Exited(i) {
 			return graph.Errorf("localcluster", graph.KindUnavailable, "node %d exited; end of %s:\n%s",
 				i+1, c.LogFile(i), c.tail(i))
 		}

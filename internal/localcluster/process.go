@@ -112,7 +112,7 @@ func (c *Cluster) StartNode(i int) error {
 		return err
 	}
 	defer log.Close()
-	cmd := exec.Command(c.state.Binary, c.Args(i)...)
+	cmd := exec.Command(c.binary(i), c.Args(i)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.Dir = c.nodeDir(i)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}

@@ -25,6 +25,7 @@ type state struct {
 	Insecure bool        `json:"insecure,omitempty"`
 	Args     []string    `json:"args,omitempty"`
 	Nodes    []nodeState `json:"nodes"`
+	Upgrade  []string    `json:"upgrade,omitempty"`
 }
 
 // nodeState is one node in cluster.json.
@@ -33,6 +34,7 @@ type nodeState struct {
 	Peer   string `json:"peer"`
 	Gossip string `json:"gossip"`
 	Ops    string `json:"ops"`
+	Binary string `json:"binary,omitempty"` // overrides the cluster's
 }
 
 // Exists tells whether a directory holds a local cluster.
