@@ -34,6 +34,7 @@ var (
 type StatefulSet struct {
 	namespace, name, kubeContext string
 	opsPort                      int
+	initContainers               []string // those that use the node's image
 }
 
 // OpenStatefulSet finds the StatefulSet "[NAMESPACE/]NAME". An empty context is the current one.
@@ -50,7 +51,13 @@ func OpenStatefulSet(ctx context.Context, ref, kubeContext string) (*StatefulSet
 		return nil, err
 	}
 	s.namespace = set.Metadata.Namespace
-	for _, p := range nodeContainer(set.Spec.Template.Spec.Containers).Ports {
+	pod := set.Spec.Template.Spec
+	for _, c := range pod.InitContainers {
+		if c.Image == nodeContainer(pod.Containers).Image {
+			s.initContainers = append(s.initContainers, c.Name)
+		}
+	}
+	for _, p := range nodeContainer(pod.Containers).Ports {
 		if p.Name == "ops" {
 			s.opsPort = p.ContainerPort
 			return s, nil
@@ -72,17 +79,20 @@ type object struct {
 		Selector   struct{ MatchLabels map[string]string }
 		Containers []container
 		Template   struct {
-			Spec struct{ Containers []container }
+			Spec struct{ Containers, InitContainers []container }
 		}
 	}
 	Status struct {
 		ObservedGeneration int64
 		UpdatedReplicas    int
-		ContainerStatuses  []struct {
-			Name  string
-			State struct{ Waiting, Terminated *struct{ Reason string } }
-		}
+
+		ContainerStatuses, InitContainerStatuses []containerStatus
 	}
+}
+
+type containerStatus struct {
+	Name  string
+	State struct{ Waiting, Terminated *struct{ Reason string } }
 }
 
 type container struct {
@@ -164,6 +174,11 @@ func (s *StatefulSet) Instances(ctx context.Context, nodes []*adminv1.Node) ([]I
 
 // podFailure ignores ErrImagePull and ImagePullBackOff, which often pass; the timeout covers them.
 func podFailure(pod object) string {
+	for _, c := range pod.Status.InitContainerStatuses {
+		if c.State.Waiting != nil && c.State.Waiting.Reason == "CrashLoopBackOff" {
+			return "the init container " + c.Name + " is in CrashLoopBackOff"
+		}
+	}
 	for _, c := range pod.Status.ContainerStatuses {
 		switch state := c.State; {
 		case c.Name != containerName:
@@ -208,8 +223,12 @@ func partition(n int) fields {
 
 func (s *StatefulSet) patch(ctx context.Context, image string, strategy fields,
 	flags ...string) error {
-	patch, err := json.Marshal(fields{"spec": fields{"updateStrategy": strategy, "template": fields{
-		"spec": fields{"containers": []fields{{"name": containerName, "image": image}}}}}})
+	pod := map[string][]fields{"containers": {{"name": containerName, "image": image}}}
+	for _, name := range s.initContainers {
+		pod["initContainers"] = append(pod["initContainers"], fields{"name": name, "image": image})
+	}
+	patch, err := json.Marshal(fields{"spec": fields{"updateStrategy": strategy,
+		"template": fields{"spec": pod}}})
 	if err != nil {
 		return err
 	}
