@@ -27,6 +27,7 @@ import (
 type Client struct {
 	opts   Options
 	creds  credentials.TransportCredentials
+	bearer *bearer
 	nodes  []*endpoint // of Options.Addresses: the gateways
 	routes *router
 	next   atomic.Uint32 // whose turn it is
@@ -83,25 +84,31 @@ func Dial(ctx context.Context, opts Options) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{opts: opts, creds: creds}
+	if c.bearer, err = newBearer(&opts); err != nil {
+		return nil, err
+	}
 	c.routes = newRouter(c)
 	c.token.Store(opts.Token)
 	c.next.Store(rand.Uint32())
 	for _, addr := range opts.Addresses {
-		e, err := c.connect(addr)
-		if err != nil {
-			_ = c.Close()
-			return nil, graph.Errorf("Dial", graph.KindInvalid, "address %s: %w", addr, err)
+		for _, more := range c.gatewaysOf(ctx, addr) {
+			e, err := c.connect(addr, more...)
+			if err != nil {
+				_ = c.Close()
+				return nil, graph.Errorf("Dial", graph.KindInvalid, "address %s: %w", addr, err)
+			}
+			c.nodes = append(c.nodes, e)
 		}
-		c.nodes = append(c.nodes, e)
 	}
 	return c, nil
 }
 
 // connect makes a connection; gRPC opens it with the first request.
-func (c *Client) connect(addr string) (*endpoint, error) {
+func (c *Client) connect(addr string, more ...grpc.DialOption) (*endpoint, error) {
 	params := grpc.ConnectParams{MinConnectTimeout: 2 * time.Second, Backoff: backoff.Config{
 		BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}}
-	conn, err := grpc.NewClient("passthrough:///"+addr, append(slices.Clone(c.opts.DialOptions),
+	conn, err := grpc.NewClient("passthrough:///"+addr, append(slices.Concat(c.opts.DialOptions, more),
+		grpc.WithPerRPCCredentials(c.bearer.to(addr)),
 		grpc.WithTransportCredentials(c.creds), grpc.WithConnectParams(params),
 		grpc.WithUserAgent(c.opts.UserAgent), grpc.WithDisableServiceConfig(),
 		grpc.WithKeepaliveParams(silence),
@@ -110,7 +117,7 @@ func (c *Client) connect(addr string) (*endpoint, error) {
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage)))...)
 	e := &endpoint{addr: addr, conn: conn}
 	if !c.opts.NoConversations {
-		e.talks.conn = conn
+		e.talks.conn, e.talks.bearer = conn, c.bearer
 	}
 	e.mutations.call, e.strong.call, e.snapshot.call = e.mutateMany, e.vertices, e.vertices
 	return e, err

@@ -23,7 +23,8 @@ const (
 
 // conversations are streams to one node that take one question after the other (C10).
 type conversations struct {
-	conn grpc.ClientConnInterface
+	conn   grpc.ClientConnInterface
+	bearer *bearer
 
 	mu     sync.Mutex
 	idle   []*conversation // the one that was used last comes last
@@ -37,6 +38,7 @@ type conversations struct {
 type conversation struct {
 	stream queryv1.ConversationService_ConverseClient
 	end    context.CancelFunc
+	token  string // with which it was opened
 }
 
 // answer is what a node says to one request, in a conversation or in a call of its own.
@@ -83,7 +85,7 @@ func (q question[M]) converse(ctx context.Context, all *conversations, c *conver
 	a answer[M], err error) {
 	var own context.Context // it outlives the request
 	if c == nil {
-		c = &conversation{}
+		c = &conversation{token: all.bearer.current()}
 		own, c.end = context.WithCancel(context.Background())
 	}
 	stop := context.AfterFunc(ctx, c.end)
@@ -124,6 +126,10 @@ func (all *conversations) take(ctx context.Context) (c *conversation, ok bool) {
 	last := all.asked
 	all.asked = time.Now()
 	n := len(all.idle) - 1
+	if n >= 0 && all.idle[n].token != all.bearer.current() {
+		all.endLocked(n + 1)
+		n = -1
+	}
 	if n < 0 {
 		return nil, !all.absent && all.asked.Sub(last) < idleFor
 	}

@@ -85,7 +85,7 @@ func explainTransport(e *graph.Error, addr, msg string) {
 		strings.Contains(msg, "certificate"):
 		e.Kind = graph.KindUnauthorized
 		e.Msg = addr + ": " + strings.TrimPrefix(msg, "transport: ")
-		e.Remedy = "the node belongs to another cluster or does not use TLS: check the address and the CA"
+		e.Remedy = certificateRemedy(msg)
 	case strings.Contains(msg, "error reading server preface"):
 		e.Msg = addr + " closed the connection"
 		e.Remedy = "if the cluster uses TLS, specify its CA (cgctl --tls-ca)"

@@ -88,7 +88,7 @@ func (c *Client) OpenImport(ctx context.Context, opts OpenOptions) (*Import, err
 	resp, err := c.open(ctx, req)
 	if err != nil {
 		if ctx.Err() != nil {
-			c.takeBack(req)
+			c.takeBack(ctx, req)
 		}
 		return nil, err
 	}
@@ -163,8 +163,8 @@ func (c *Client) open(ctx context.Context, req *ingestv1.OpenRequest) (
 
 // takeBack gives the lock back that an interrupted Open may have taken: the same request again
 // tells the import's id.
-func (c *Client) takeBack(req *ingestv1.OpenRequest) {
-	ctx, cancel := context.WithTimeout(context.Background(), abortWithin)
+func (c *Client) takeBack(ctx context.Context, req *ingestv1.OpenRequest) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abortWithin)
 	defer cancel()
 	if resp, err := c.open(ctx, req); err == nil {
 		_ = c.abort(ctx, resp, "interrupted")
@@ -291,7 +291,7 @@ func (im *Import) Abort(reason string) {
 	}
 	im.ended = true
 	im.finish(graph.Errorf("Abort", graph.KindCanceled, "aborted: %s", reason))
-	ctx, cancel := context.WithTimeout(context.Background(), abortWithin)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(im.ctx), abortWithin)
 	defer cancel()
 	_ = im.client.abort(ctx, im.resp, reason) // the lease ends it otherwise
 }

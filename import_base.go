@@ -56,8 +56,11 @@ func (b *base) take(owner graph.OwnerID, path string) ([]graph.Row, error) {
 		return nil, graph.Errorf("Put", graph.KindInvalid, "%s and %s are one owner, put twice",
 			other, path)
 	}
-	b.put[owner] = path
 	rows := b.owners[owner]
+	if path == "" && len(rows) > 0 {
+		path = storedPath(rows)
+	}
+	b.put[owner] = path
 	delete(b.owners, owner)
 	return rows, nil
 }

@@ -189,7 +189,7 @@ func (im *Import) cut(l *lane) *graph.Batch {
 // send sends one batch until it is acknowledged and returns its log index (C4).
 func (im *Import) send(l *lane, b *graph.Batch) (uint64, error) {
 	data := b.Encode()
-	resp, err := im.client.write(im.ctx, l.shard, data)
+	resp, err := im.client.write(im.ctx, l.shard, data, im.ownerPaths(b.Rows)...)
 	if graph.IsKind(err, graph.KindStaleEpoch) {
 		err = graph.Errorf("Write", graph.KindStaleEpoch, "shard %d changed while the import ran: %w",
 			l.shard.GetId(), err).WithRemedy("ingest again")

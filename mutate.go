@@ -53,6 +53,9 @@ func (c *Client) Mutate(ctx context.Context, req *writev1.MutateRequest) (
 // error any node is to be asked.
 func (c *Client) mutateAtLeader(ctx context.Context, req *writev1.MutateRequest) (
 	*writev1.MutateResponse, error) {
+	if hasAuthToken(ctx) { // batched calls use the client's own credentials
+		return nil, nil
+	}
 	e := c.routes.nodeOf(ctx, firstSlot(req))
 	if e == nil {
 		return nil, nil

@@ -2,15 +2,11 @@ package codegraph
 
 import (
 	"crypto/tls"
-	"crypto/x509"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -26,8 +22,17 @@ type Options struct {
 	// TLSCA is a PEM file with the certificates that sign the nodes. Without it, and without TLS,
 	// the connection is in clear text.
 	TLSCA string
-	// TLS wins over TLSCA.
+	// TLSCert and TLSKey are the PEM files of a client certificate. These and TLSCA are read again
+	// for each new connection.
+	TLSCert, TLSKey string
+	// TLS wins over TLSCA, TLSCert and TLSKey.
 	TLS *tls.Config
+	// AuthToken is an API token or an OIDC JWT. WithAuthToken overrides it for single calls.
+	AuthToken string
+	// AuthTokenFile holds the token if AuthToken is empty. Changes take effect within a second.
+	AuthTokenFile string
+	// AllowCleartextToken permits sending a token to a remote address without TLS.
+	AllowCleartextToken bool
 	// Token of an earlier session: no answer is older.
 	Token uint64
 	// AsOf is the moment that reads see which name none themselves; the zero AsOf is now.
@@ -88,22 +93,4 @@ func (o Options) withDefaults() (Options, error) {
 
 // secure tells whether the client speaks TLS. If it does not, a connection that breaks at once is
 // most likely to a node that does.
-func (o *Options) secure() bool { return o.TLS != nil || o.TLSCA != "" }
-
-func (o *Options) credentials() (credentials.TransportCredentials, error) {
-	if o.TLS != nil {
-		return credentials.NewTLS(o.TLS), nil
-	}
-	if o.TLSCA == "" {
-		return insecure.NewCredentials(), nil
-	}
-	pem, err := os.ReadFile(o.TLSCA)
-	if err != nil {
-		return nil, graph.Errorf("Dial", graph.KindInvalid, "cluster CA certificate: %w", err)
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
-		return nil, graph.Errorf("Dial", graph.KindInvalid, "%s has no certificate", o.TLSCA)
-	}
-	return credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13, RootCAs: pool}), nil
-}
+func (o *Options) secure() bool { return o.TLS != nil || o.TLSCA != "" || o.TLSCert != "" }

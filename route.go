@@ -86,9 +86,10 @@ func newRouter(c *Client) *router {
 func clock() time.Duration { return time.Since(start) }
 
 // write sends a batch to its shard until somebody acknowledges it.
-func (c *Client) write(ctx context.Context, s *ingestv1.Shard, batch []byte) (
+func (c *Client) write(ctx context.Context, s *ingestv1.Shard, batch []byte, paths ...[]byte) (
 	*ingestv1.WriteResponse, error) {
-	req := &ingestv1.WriteRequest{ShardId: s.GetId(), Epoch: c.routes.epoch(s), Batch: batch}
+	req := &ingestv1.WriteRequest{ShardId: s.GetId(), Epoch: c.routes.epoch(s), Batch: batch,
+		OwnerPaths: paths}
 	for n := 1; ; n++ {
 		if resp := c.routes.write(ctx, req); resp != nil {
 			return resp, nil
@@ -172,7 +173,8 @@ func (r *router) write(ctx context.Context, req *ingestv1.WriteRequest) *ingestv
 func (e *endpoint) write(ctx context.Context, p policy, req *ingestv1.WriteRequest, node string) (
 	resp *ingestv1.WriteResponse, _ *Error) {
 	direct := &ingestv1.WriteRequest{ShardId: req.GetShardId(), Epoch: req.GetEpoch(),
-		Batch: req.GetBatch(), NodeId: node}
+		Batch:      req.GetBatch(),
+		OwnerPaths: req.GetOwnerPaths(), NodeId: node}
 	err := e.call(ctx, p, func(ctx context.Context, conn grpc.ClientConnInterface) (err error) {
 		resp, err = ingestv1.NewIngestServiceClient(conn).Write(ctx, direct)
 		return err

@@ -41,6 +41,9 @@ func (c *Client) Vertex(ctx context.Context, key string, o *queryv1.ReadOptions)
 // be asked.
 func (c *Client) vertexAtLeader(ctx context.Context, req *queryv1.GetVerticesRequest) (
 	*queryv1.VertexAnswer, error) {
+	if hasAuthToken(ctx) { // batched calls use the client's own credentials
+		return nil, nil
+	}
 	e := c.routes.nodeOf(ctx, graph.SlotOf(req.GetKeys()[0]))
 	if e == nil {
 		return nil, nil

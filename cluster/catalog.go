@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/codegraphdb/codegraph/cluster/access"
 	"github.com/codegraphdb/codegraph/cluster/jobs"
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -21,6 +22,7 @@ type Catalog struct {
 	Claims       []Claim         `json:"claims"`
 	Sources      []jobs.Source   `json:"sources"`
 	Embedding    Embedding       `json:"embedding"`
+	Access       *access.Table   `json:"access,omitempty"`
 }
 
 // EncodeCatalog returns the catalog of a backup at a timestamp, without open imports. s must have
@@ -35,6 +37,7 @@ func (s *Snapshot) EncodeCatalog(at graph.Timestamp, later *Snapshot) ([]byte, e
 		return p.ExpiresMillis != 0 || p.At < d.time.Safepoint && !later.d.pins.has(p.At)
 	})
 	return json.Marshal(Catalog{At: at, Safepoint: d.time.Safepoint, Horizon: d.horizon, Pins: pins,
+		Access:       d.access,
 		Transactions: d.time.Transactions, LastRepo: d.lastRepo, Repos: d.repos.list(),
 		Claims: d.claims.list(), Sources: d.jobs.Sources, Embedding: d.embedding})
 }
@@ -50,7 +53,7 @@ func (s *Snapshot) CheckCatalog(encoded []byte, at graph.Timestamp) error {
 func (d *data) installCatalog(encoded []byte, now graph.Timestamp) error {
 	var c Catalog
 	err := decodeStrict(encoded, &c)
-	if err = firstError(err, c.validate(now)); err != nil {
+	if err = firstError(err, c.validate(now), d.restoreAccess(c.Access)); err != nil {
 		return invalid("the backup's catalog: %v", err)
 	}
 	d.time.LastCommit, d.time.Safepoint = now, c.Safepoint

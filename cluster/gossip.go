@@ -51,8 +51,9 @@ func (m *GossipMember) Peer() Peer {
 
 // Gossip keeps track of the nodes of a cluster. All methods may be called at any time by anyone.
 type Gossip struct {
-	opts GossipOptions
-	list *memberlist.Memberlist
+	opts    GossipOptions
+	list    *memberlist.Memberlist
+	keyring *memberlist.Keyring // nil without encryption
 
 	mu       sync.Mutex // guards what follows; never held while memberlist is called
 	meta     Meta
@@ -104,12 +105,20 @@ func (g *Gossip) config() (*memberlist.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	if host, err = bindAddress(host); err != nil {
+		return nil, err
+	}
+	if len(g.opts.Key) > 0 {
+		if g.keyring, err = memberlist.NewKeyring(g.opts.OtherKeys, g.opts.Key); err != nil {
+			return nil, graph.Errorf(opGossip, graph.KindInvalid, "gossip keys: %w", err)
+		}
+	}
 	c := memberlist.DefaultLANConfig()
 	c.Name = g.opts.NodeID
 	c.Label = "codegraph/" + g.opts.Meta.ClusterName
 	c.BindAddr, c.BindPort, c.AdvertisePort = host, port, port
 	c.AdvertiseAddr = g.advertised(host)
-	c.SecretKey = g.opts.Key
+	c.Keyring = g.keyring
 	c.ProbeInterval = g.opts.ProbeInterval
 	c.ProbeTimeout = g.opts.ProbeInterval / 2
 	c.GossipInterval = g.opts.GossipInterval

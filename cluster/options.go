@@ -38,6 +38,8 @@ type GossipOptions struct {
 	Join []string
 	// Key encrypts and authenticates gossip: 32 bytes, from DeriveGossipKey. Empty means none.
 	Key []byte
+	// OtherKeys only decrypt, while a key is being replaced.
+	OtherKeys [][]byte
 	// ProbeInterval is the time between two probes of a node. One that is gone is noticed
 	// after some four of them.
 	ProbeInterval time.Duration

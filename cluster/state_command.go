@@ -189,7 +189,7 @@ func newCommand(kind string) Command {
 		&CommitImport{}, &AbortImport{}, &Expire{}, &OutcomeDone{}, &ExtendWindow{}, &AddPin{},
 		&RemovePin{}, &AdvanceSafepoint{}, &StartOperator{}, &AdvanceOperator{},
 		&CancelOperator{}, &EnableTransactions{},
-		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &Finalize{}, &SetModel{},
+		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &ChangeAccess{}, &Finalize{}, &SetModel{},
 		&SetPolicy{}, &PreferLeader{}, &StartBackup{}, &UpdateBackup{}, &ScheduleBackups{},
 		&StageRestore{}, &FinishRestore{}} {
 		if c.Kind() == kind {

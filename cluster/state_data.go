@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/codegraphdb/codegraph/cluster/access"
 	"github.com/codegraphdb/codegraph/cluster/jobs"
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -32,7 +33,8 @@ type data struct {
 	name      string
 	founded   int64
 	rf        int
-	version   Version // zero stands for VersionBase
+	version   Version       // zero stands for VersionBase
+	access    *access.Table // nil until it is first changed
 	embedding Embedding
 	policy    Policy
 	backups   Backups

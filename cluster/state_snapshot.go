@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/codegraphdb/codegraph/cluster/access"
 	"github.com/codegraphdb/codegraph/cluster/jobs"
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -41,6 +42,8 @@ type stored struct {
 	Embedding Embedding `json:"embedding,omitzero"`
 	Policy    Policy    `json:"policy,omitzero"`
 	Backups   Backups   `json:"backups,omitzero"`
+
+	Access *access.Table `json:"access,omitempty"`
 }
 
 // storedMembers is members in a snapshot.
@@ -58,7 +61,7 @@ func (s *Snapshot) Encode() ([]byte, error) {
 		Applied: d.applied, ClusterID: d.clusterID, Name: d.name, Founded: d.founded, RF: d.rf,
 		Map: d.shards, Time: times, Operators: d.operators, Jobs: d.jobs, LastRepo: d.lastRepo,
 		Horizon: d.horizon, storedMembers: storedMembers{d.nodes, d.meta, d.forgotten},
-		Repos: d.repos.list(), Claims: d.claims.list(),
+		Repos: d.repos.list(), Claims: d.claims.list(), Access: d.access,
 		Imports: d.imports, Ended: d.ended, Pending: d.pending, Tail: d.tail, Required: d.required,
 		Version: d.version, Embedding: d.embedding, Policy: d.policy, Backups: d.backups,
 	})
@@ -101,7 +104,7 @@ func decodeSnapshot(b []byte) (*data, error) {
 		applied: st.Applied, clusterID: st.ClusterID, name: st.Name, founded: st.Founded, rf: st.RF,
 		shards: st.Map, time: st.Time, tasks: tasks{st.Operators, st.Jobs}, lastRepo: st.LastRepo,
 		horizon: st.Horizon, members: members{st.Nodes, st.Meta, st.Forgotten},
-		imports: st.Imports, ended: st.Ended,
+		imports: st.Imports, ended: st.Ended, access: st.Access,
 		pending: st.Pending, tail: st.Tail, required: st.Required, version: st.Version,
 		embedding: st.Embedding, policy: st.Policy, backups: st.Backups,
 	}

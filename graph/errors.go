@@ -87,6 +87,9 @@ const (
 	ReasonNotRepeatable Reason = "NOT_REPEATABLE"    // rows differ each time
 )
 
+// ReasonRateLimited marks a request over its caller's rate limit.
+const ReasonRateLimited Reason = "RATE_LIMITED"
+
 // ReasonNotEnabled marks a feature that needs newer nodes or a higher cluster version.
 const ReasonNotEnabled Reason = "NOT_ENABLED"
 

@@ -16,6 +16,7 @@ type Outcome struct {
 type View struct {
 	At       Timestamp
 	Outcomes []Outcome
+	Scope    *Scope // nil shows everything
 }
 
 // ScanSpec asks for the vertices that an index finds. Exactly one index is used: Index with Value,

@@ -98,6 +98,9 @@ func (n *Node) openGossip() (host.Gossip, error) {
 	opts := cluster.GossipOptions{NodeID: n.id(), Meta: n.gossipMeta(),
 		Listen: n.opts.ListenGossip, AdvertiseHost: n.opts.AdvertiseHost, Join: n.opts.Join,
 		Logger: n.logger}
+	if keys := n.security.gossipKeys; len(keys) > 0 {
+		opts.Key, opts.OtherKeys = keys[0], keys[1:]
+	}
 	if n.opts.Host.Gossip != nil {
 		return n.opts.Host.Gossip(opts)
 	}

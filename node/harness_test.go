@@ -69,8 +69,8 @@ func launch(t *testing.T, o Options) *testNode {
 		}
 	})
 	creds := insecure.NewCredentials()
-	if n.tls.PeerDial != nil {
-		creds = credentials.NewTLS(&tls.Config{RootCAs: n.tls.PeerDial.RootCAs})
+	if n.tls.Load().PeerDial != nil {
+		creds = credentials.NewTLS(&tls.Config{RootCAs: n.tls.Load().PeerDial.RootCAs})
 	}
 	tn.conn, err = grpc.NewClient("passthrough:///"+n.servers.clientL.Addr().String(),
 		grpc.WithTransportCredentials(creds),

@@ -52,6 +52,7 @@ func newMetrics(n *Node) *metrics {
 	m.registry.MustRegister(m.requests, m.writes, m.written, m.forwarded, m.vectorSearch,
 		m.audited, m.drifted, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &nodeCollector{n},
+		securityCollector{n},
 		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
 			Drift: n.meta.oracle.Drift, Transactions: n.servers.txns.Counts,
 			Queries: n.servers.queries.Counts, Topology: n.servers.shape.Size})

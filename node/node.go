@@ -44,7 +44,7 @@ type Node struct {
 	opts   Options
 	logger *slog.Logger
 	dir    *datadir.Dir
-	tls    settings.TLS
+	tls    atomic.Pointer[settings.TLS]
 
 	disk     *datadir.Guard
 	storage  storage
@@ -52,6 +52,7 @@ type Node struct {
 	meta     *meta
 	groups   *group.Set
 	peers    *peers
+	security security
 	routes   routes
 	gossip   host.Gossip
 	founding *founding
@@ -109,6 +110,7 @@ func Start(opts Options) (*Node, error) {
 	n.tasks.Go(func() { n.disk.Run(ctx.Done()) })
 	n.tasks.Go(func() { n.run(ctx) })
 	n.tasks.Go(func() { n.runHealth(ctx) })
+	n.tasks.Go(func() { n.runSecurity(ctx) })
 	n.logger.Info("node started", "node", n.id(), "client", n.servers.clientL.Addr().String(),
 		"peer", n.servers.peerL.Addr().String(), "ops", n.servers.opsL.Addr().String(),
 		"tls", opts.Secure(), "simd", vector.Tier())
@@ -120,7 +122,7 @@ func Start(opts Options) (*Node, error) {
 
 // open acquires everything; what it acquired before an error is given back by release.
 func (n *Node) open() (err error) {
-	if n.tls, err = n.opts.LoadTLS(); err != nil {
+	if err = n.loadTLS(); err != nil {
 		return err
 	}
 	if n.dir, err = datadir.Open(n.opts.Host.FS, n.opts.DataDir, n.opts.ClusterName); err != nil {
@@ -137,15 +139,18 @@ func (n *Node) open() (err error) {
 	if err := n.openStorage(); err != nil {
 		return err
 	}
-	n.peers = newPeers(n.tls.PeerDial, n.resolve, n.opts.Host.Calls)
+	n.peers = newPeers(n.dialCredentials(), n.resolve, n.opts.Host.Calls)
 	n.trans, err = transport.New(transport.Options{NodeID: n.id(), ClusterID: n.clusterID,
-		Resolve: n.resolve, TLS: n.tls.PeerDial, Logger: n.logger, Dial: n.opts.Host.Dial,
+		Resolve: n.resolve, Credentials: n.dialCredentials(), Logger: n.logger, Dial: n.opts.Host.Dial,
 		Calls: n.opts.Host.Calls, MaxClusterVersion: uint32(n.supportedVersion()),
 		Admit: n.admitVersion})
 	if err != nil {
 		return err
 	}
 	if n.meta, err = n.openMeta(); err != nil {
+		return err
+	}
+	if err := n.openSecurity(); err != nil {
 		return err
 	}
 	n.meta.grants = oracle.NewBatcher(n.askOracle)
@@ -409,6 +414,9 @@ func (n *Node) release() error {
 	}
 	if n.peers != nil {
 		n.peers.close()
+	}
+	if n.security.audit != nil {
+		errs = append(errs, n.security.audit.Close())
 	}
 	errs = append(errs, n.storage.close())
 	for _, l := range []net.Listener{n.servers.clientL, n.servers.peerL, n.servers.opsL} {

@@ -12,6 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
+
+	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // opsHandler serves health, metrics and profiles. The ops port has no TLS: it binds where the
@@ -28,11 +30,22 @@ func (n *Node) opsHandler(reg *prometheus.Registry) http.Handler {
 		return n.startupProblems(), nil
 	}))
 	mux.Handle("GET /metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
-	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
-	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
+	mux.HandleFunc("GET /debug/pprof/", n.private(pprof.Index))
+	mux.HandleFunc("GET /debug/pprof/profile", n.private(pprof.Profile))
+	mux.HandleFunc("GET /debug/pprof/trace", n.private(pprof.Trace))
+	mux.HandleFunc("GET /debug/pprof/symbol", n.private(pprof.Symbol))
 	return mux
+}
+
+// private serves only loopback clients, unless authentication is known to be off.
+func (n *Node) private(handler http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if (n.security.guard.Enforced() || !n.current.Load()) && !settings.Loopback(r.RemoteAddr) {
+			http.Error(w, "profiles are served only to loopback clients", http.StatusForbidden)
+			return
+		}
+		handler(w, r)
+	}
 }
 
 // runHealth lets the health service of the client port say what /readyz says.

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"crypto/tls"
 	"sync"
 	"time"
 
@@ -17,7 +16,7 @@ import (
 
 // peers keeps one connection per other node for reads and proposals.
 type peers struct {
-	tls     *tls.Config
+	tls     credentials.TransportCredentials
 	resolve func(node string) (string, error)
 	calls   func(address func() (string, error)) []grpc.DialOption // nil: HTTP/2
 
@@ -32,7 +31,7 @@ type peerConn struct {
 
 const maxMessage = 16 << 20
 
-func newPeers(t *tls.Config, resolve func(string) (string, error),
+func newPeers(t credentials.TransportCredentials, resolve func(string) (string, error),
 	calls func(func() (string, error)) []grpc.DialOption) *peers {
 	return &peers{tls: t, resolve: resolve, calls: calls, conns: map[string]*peerConn{}}
 }
@@ -80,10 +79,11 @@ func (p *peers) options(addr string) []grpc.DialOption {
 	return p.calls(func() (string, error) { return addr, nil })
 }
 
-func dialPeer(addr string, t *tls.Config, more ...grpc.DialOption) (*grpc.ClientConn, error) {
+func dialPeer(addr string, t credentials.TransportCredentials, more ...grpc.DialOption) (
+	*grpc.ClientConn, error) {
 	creds := insecure.NewCredentials()
 	if t != nil {
-		creds = credentials.NewTLS(t)
+		creds = t
 	}
 	opts := append(more, grpc.WithTransportCredentials(creds),
 		grpc.WithNoProxy(), // as the Raft transport

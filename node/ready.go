@@ -41,6 +41,9 @@ func (n *Node) judge() (here, elsewhere []string) {
 	if n.draining.Load() {
 		return []string{"shutting down"}, nil
 	}
+	if err := n.expiredCertificate(); err != nil {
+		return []string{err.Error()}, nil
+	}
 	if p := n.startupProblems(); p != nil {
 		return p, nil
 	}

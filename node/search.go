@@ -150,7 +150,11 @@ func (n *Node) serveSearch(ctx context.Context, r reads.Reader, read *peerv1.Rea
 	if err != nil {
 		return nil, err
 	}
-	resp, err := n.searchReplica(ctx, read.GetShardId(), reads.ViewFromPeer(read.GetView()), r, req)
+	view, err := n.viewFromPeer(ctx, read.GetView())
+	if err != nil {
+		return nil, err
+	}
+	resp, err := n.searchReplica(ctx, read.GetShardId(), view, r, req)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"cloud.google.com/go/longrunning/autogen/longrunningpb"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/health"
 	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/keepalive"
@@ -23,6 +22,7 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	writev1 "github.com/codegraphdb/codegraph/api/codegraph/write/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/host"
 	"github.com/codegraphdb/codegraph/node/queries"
 	"github.com/codegraphdb/codegraph/node/transport"
@@ -33,14 +33,14 @@ import (
 func (n *Node) serve() {
 	common := []grpc.ServerOption{api.ServerCodec(),
 		grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxMessage),
-		grpc.MaxConcurrentStreams(1024),
+		grpc.MaxConcurrentStreams(1024), grpc.ConnectionTimeout(10 * time.Second),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second,
 			PermitWithoutStream: true}),
 	}
 	client := append([]grpc.ServerOption{grpc.StaticStreamWindowSize(transport.StreamWindow),
 		grpc.StaticConnWindowSize(transport.ConnWindow)}, common...)
-	if n.tls.Client != nil {
-		client = append(client, grpc.Creds(credentials.NewTLS(n.tls.Client)))
+	if n.opts.Secure() {
+		client = append(client, grpc.Creds(n.clientCredentials()))
 	}
 	n.servers.client = n.opts.Host.Server(host.Interceptors{Unary: n.unary, Stream: n.stream},
 		client...)
@@ -56,6 +56,8 @@ func (n *Node) serve() {
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})
 	adminv1.RegisterBackupServiceServer(n.servers.client, n.servers.backups)
+	adminv1.RegisterAuthServiceServer(n.servers.client,
+		&auth.Server{Guard: n.security.guard, Propose: n.proposeMeta, Require: n.require})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
 	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.servers.txns))
@@ -65,8 +67,8 @@ func (n *Node) serve() {
 	reflection.Register(n.servers.client)
 
 	peer := append(common, transport.ServerOptions()...)
-	if n.tls.Peer != nil {
-		peer = append(peer, grpc.Creds(credentials.NewTLS(n.tls.Peer)))
+	if n.opts.Secure() {
+		peer = append(peer, grpc.Creds(n.peerCredentials()))
 	}
 	n.servers.peer = n.opts.Host.Server(host.Interceptors{Unary: peerUnary}, peer...)
 	peerv1.RegisterPeerServiceServer(n.servers.peer, &peerServer{node: n})
@@ -114,9 +116,11 @@ func (n *Node) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 	handler grpc.UnaryHandler) (resp any, err error) {
 	ctx, cancel := queries.WithDeadline(ctx)
 	defer cancel()
-	err = n.around(info.FullMethod, func() (err error) {
-		resp, err = handler(ctx, req)
-		return err
+	err = n.around(ctx, info.FullMethod, req, func(ctx context.Context) (err error) {
+		if resp, err = handler(ctx, req); err != nil {
+			return err
+		}
+		return auth.Filter(ctx, resp)
 	})
 	return resp, err
 }
@@ -127,17 +131,24 @@ func (n *Node) stream(srv any, ss grpc.ServerStream, info *grpc.StreamServerInfo
 	if info.FullMethod == queryv1.ConversationService_Converse_FullMethodName {
 		return handler(srv, ss)
 	}
-	return n.around(info.FullMethod, func() error { return handler(srv, ss) })
+	return n.around(ss.Context(), info.FullMethod, nil, func(ctx context.Context) error {
+		return handler(srv, &guardedStream{ss, ctx})
+	})
 }
 
 // around serves a request unless it is refused, and counts it.
-func (n *Node) around(method string, serve func() error) (err error) {
+func (n *Node) around(ctx context.Context, method string, req any,
+	serve func(context.Context) error) (err error) {
 	began := time.Now()
 	defer func() { err = n.finish(method, began, recover(), err) }()
 	if err := n.refuse(method); err != nil && !isHealth(method) {
 		return err
 	}
-	return serve()
+	err = n.security.guard.Serve(ctx, method, req, serve)
+	if graph.IsKind(err, graph.KindUnauthorized) && !n.current.Load() { // its tokens are not loaded
+		return graph.Errorf(method, graph.KindUnavailable, "this node is starting: it %s", notCurrent)
+	}
+	return err
 }
 
 // finish turns what a call ended with into a status and counts it. A panic of one request is a

@@ -35,6 +35,7 @@ func (s *adminServer) Status(ctx context.Context, _ *adminv1.StatusRequest) (
 		Shards: uint32(len(snap.Map().Shards)), Repositories: uint32(len(snap.Repositories())),
 		Timestamp: uint64(snap.LastCommit()), Problems: n.Problems()}
 	resp.Ready = len(n.unready()) == 0
+	resp.Warnings = n.securityWarnings()
 	for _, node := range snap.Nodes() {
 		resp.Nodes++
 		if n.alive(node.ID) {

@@ -175,7 +175,11 @@ func (s *embeddingServer) ReadDocument(req *ingestv1.ReadDocumentRequest,
 	if err != nil {
 		return err
 	}
-	backend := &searchBackend{src: s.node.newSource(&views.Read{ViewInfo: view}, false)}
+	read, err := s.node.restrict(ctx, &views.Read{ViewInfo: view})
+	if err != nil {
+		return err
+	}
+	backend := &searchBackend{src: s.node.newSource(read, false)}
 	defer backend.src.close()
 	ref := document.Ref{Slot: graph.Slot(req.GetOwner().GetSlot()),
 		Owner: graph.OwnerID(req.GetOwner().GetId())}

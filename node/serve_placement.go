@@ -25,6 +25,7 @@ func (s *placementServer) GetPlacement(ctx context.Context, _ *adminv1.GetPlacem
 	stale := s.node.waitReadIndex(soon)
 	cancel()
 	out := s.report(ctx, s.node.settledSurvey(ctx))
+	out.Warnings = s.node.securityWarnings()
 	if out.Stale = stale != nil; out.Stale {
 		out.Problems = append(out.Problems, &adminv1.Problem{
 			Text:   "node " + s.node.id() + " cannot reach the meta leader; its report may be out of date",

@@ -74,7 +74,11 @@ func (n *Node) openShard(ctx context.Context, req *peerv1.ReadRequest) (*served,
 	if err := rep.WaitApplied(ctx, req.GetView().GetMinApplied()); err != nil {
 		return nil, graph.Errorf(op, graph.KindUnavailable, "shard %d lags: %w", rep.Desc().ID, err)
 	}
-	id, view := req.GetShardId(), reads.ViewFromPeer(req.GetView())
+	id := req.GetShardId()
+	view, err := n.viewFromPeer(ctx, req.GetView())
+	if err != nil {
+		return nil, err
+	}
 	if req.GetView().GetStrong() {
 		r, err := n.servers.txns.Strong(ctx, id, view, req.GetView().GetTerm())
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/queries"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/views"
@@ -51,7 +52,8 @@ func (s *vertexServer) GetVertices(req *queryv1.GetVerticesRequest,
 	r := &vertexRead{node: s.node, ids: make([]graph.VertexID, len(req.GetKeys())),
 		answers: make(chan *queryv1.VertexAnswer, len(req.GetKeys()))} // nobody waits who answers
 	strong := req.GetOptions().GetMode() == queryv1.ReadMode_READ_MODE_STRONG &&
-		req.GetOptions().GetAsOf() == 0 && req.GetOptions().GetAsOfCommit() == ""
+		req.GetOptions().GetAsOf() == 0 && req.GetOptions().GetAsOfCommit() == "" &&
+		auth.From(ctx).ReadsAll()
 	m := s.node.meta.state.Snapshot().Map()
 	led := map[uint64][]int{} // by shard
 	var rest []int

@@ -18,7 +18,7 @@ func (n *Node) viewFor(ctx context.Context, o *queryv1.ReadOptions) (*views.Read
 		return nil, graph.Errorf("node.view", graph.KindUnavailable,
 			"this node is not part of a cluster yet")
 	}
-	view, err := n.servers.views.For(ctx, o)
+	view, err := n.viewForCaller(ctx, o)
 	if err == nil { // making the view may have brought news of a restore
 		err = n.meta.state.Snapshot().Restoring()
 	}

@@ -45,7 +45,8 @@ func (v *View) Made(id graph.VertexID) (m *graph.Vertex, at graph.Timestamp, err
 
 // overlay lays over a vertex what Cypher gave it. What is not there gets nothing.
 func (v *View) overlay(m *graph.Vertex) error {
-	if m.Kind == graph.KindNone || !v.kinds[graph.RowOverlay] || graph.IsMade(m.Key) {
+	if m.Kind == graph.KindNone || !v.kinds[graph.RowOverlay] || graph.IsMade(m.Key) ||
+		!v.scope.Has(m.Repo) {
 		return nil
 	}
 	r := &v.rows

@@ -55,6 +55,7 @@ func (v *View) Count(ctx context.Context, spec *graph.ScanSpec) (int64, error) {
 	}
 	byKey := s.Repo == 0 && (s.Index == graph.IndexKind || s.Kinds == 0) && !longValue(s.Value) &&
 		s.Index != graph.IndexLabel // a label may lie over a vertex that has gone
+	byKey = byKey && v.scope == nil // index rows of transactions may name hidden vertices
 	n := int64(0)
 	seen := map[graph.VertexID]struct{}{}
 	for bucket := -1; ; {

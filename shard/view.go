@@ -21,6 +21,7 @@ const checkEvery = 256
 type View struct {
 	mvcc.Sight
 	s       *Shard
+	scope   *graph.Scope
 	store   *store
 	memo    map[graph.Timestamp]bool
 	last    graph.Timestamp // most rows in a row are of one import
@@ -48,6 +49,7 @@ func (s *Shard) View(v graph.View) (*View, error) {
 			view.Known.Safepoint, v.At).WithRemedy("read at a later time"), view.Close())
 	}
 	view.Bring(v.Outcomes)
+	view.restrict(v.Scope)
 	return view, nil
 }
 
@@ -193,7 +195,7 @@ func (r *rowIter) settle(ok bool) bool {
 			continue
 		}
 		r.row, r.have = append(r.row[:0], key...), true
-		if lv := r.it.LazyValue(); lv.Len() > 0 {
+		if lv := r.it.LazyValue(); lv.Len() > 0 && (r.v.scope == nil || r.v.inScope(key)) {
 			return true
 		}
 	}

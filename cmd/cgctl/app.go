@@ -37,6 +37,7 @@ type app struct {
 type globalFlags struct {
 	addresses []string
 	tlsCA     string
+	login     login
 	context   string
 	insecure  bool
 	gateway   bool
@@ -99,6 +100,7 @@ func (a *app) command() *cobra.Command {
 	f.StringSliceVar(&a.flags.addresses, "address", nil,
 		"node addresses, host:port (default: from the context, else 127.0.0.1:7600)")
 	f.StringVar(&a.flags.tlsCA, "tls-ca", "", "CA certificate of the cluster (PEM file)")
+	a.flags.login.register(root)
 	f.StringVar(&a.flags.context, "context", "", "context to use from the configuration file")
 	f.BoolVar(&a.flags.insecure, "insecure", false, "connect to remote hosts without TLS")
 	f.BoolVar(&a.flags.gateway, "gateway", false,
@@ -116,7 +118,7 @@ func (a *app) command() *cobra.Command {
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
 		a.rebalanceCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(),
-		a.jobCommand(), a.upgradeCommand(), a.devCommand())
+		a.jobCommand(), a.upgradeCommand(), a.authCommand(), a.certsCommand(), a.devCommand())
 	root.AddCommand(a.versionCommand())
 	return root
 }
@@ -230,7 +232,8 @@ func (a *app) dial(ctx context.Context) (c *codegraph.Client, closed func(), err
 	}
 	opts := codegraph.Options{Addresses: target.Addresses, TLSCA: target.TLSCA,
 		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name)}
-	if opts.TLSCA == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
+	a.addCredentials(&opts, target.login)
+	if opts.TLSCA == "" && opts.TLSCert == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
 		opts.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
 	}
 	if c, err = codegraph.Dial(ctx, opts); err != nil {
@@ -263,6 +266,7 @@ func (a *app) target() (namedContext, error) {
 		if ca == "" {
 			t.TLSCA = a.config.authorityOf(name, addresses)
 		}
+		t.login = a.config.loginFor(name, addresses)
 		return t, nil
 	}
 	t, err := a.config.named(name)

@@ -24,6 +24,7 @@ func (a *app) statusCommand() *cobra.Command {
 				if err := a.print(s, func() *table { return statusTable(s) }); err != nil {
 					return err
 				}
+				a.warn(s.GetWarnings())
 				if s.GetReady() {
 					return nil
 				}

@@ -24,6 +24,7 @@ func (a *app) doctor(ctx context.Context, c *codegraph.Client) error {
 	if err := a.print(p, func() *table { return problemTable(p) }); err != nil {
 		return err
 	}
+	a.warn(p.GetWarnings())
 	if n := len(p.GetProblems()); n > 0 {
 		return graph.Errorf("", graph.KindOther, "problems found: %d", n)
 	}

@@ -23,6 +23,7 @@ import (
 //	  dev:
 //	    addresses: [127.0.0.1:7600, 127.0.0.1:7610]
 //	    tls_ca: /path/to/ca.pem
+//	    token_file: /path/to/token
 //
 // Beside it, tokens/NAME holds what the last command with a context has seen, so that the next one
 // reads nothing older.
@@ -37,6 +38,7 @@ type config struct {
 type clusterContext struct {
 	Addresses []string `yaml:"addresses"`
 	TLSCA     string   `yaml:"tls_ca,omitempty"`
+	login     `yaml:",inline"`
 }
 
 // namedContext is a context and its name; the name is empty if it is in no file.

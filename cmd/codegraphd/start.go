@@ -147,19 +147,27 @@ func (c *command) start(flags map[string]string) error {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	defer signal.Stop(signals)
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	defer signal.Stop(hangups)
 	n, err := node.Start(opts)
 	if err != nil {
 		return err
 	}
+	opts.WorkerToken = n.WorkerToken()
 	w, err := startWorkers(besideThis("cgctl"), opts, n.AwaitJob)
 	if err != nil {
 		return errors.Join(err, n.Stop())
 	}
-	select {
-	case err := <-n.Fatal():
-		return fmt.Errorf("fatal: %w", err)
-	case <-signals:
-		return stop(n, w, opts.Logger)
+	for {
+		select {
+		case err := <-n.Fatal():
+			return fmt.Errorf("fatal: %w", err)
+		case <-hangups:
+			n.Reload()
+		case <-signals:
+			return stop(n, w, opts.Logger)
+		}
 	}
 }
 

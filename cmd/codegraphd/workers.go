@@ -110,12 +110,18 @@ func (w *workers) run(ctx context.Context, number int, address string, logger *s
 		"--cache", filepath.Join(w.opts.DataDir, "workers", strconv.Itoa(number)),
 		"--idle", workerIdle.String(), "--memory-mib", strconv.FormatInt(w.opts.WorkerMemory>>20, 10)}
 	if w.opts.Secure() {
-		args = append(args, "--tls-ca", w.opts.TLSCA)
+		args = append(args, "--tls-ca", w.opts.TLSCA, "--tls-cert", w.opts.TLSCert,
+			"--tls-key", w.opts.TLSKey)
 	} else if w.opts.Insecure {
 		args = append(args, "--insecure")
 	}
+	token := ""
+	if !w.opts.Secure() { // only this node accepts the token
+		token, args = w.opts.WorkerToken, append(args, "--gateway")
+	}
 	cmd := exec.CommandContext(ctx, w.program, args...)
-	cmd.Env = append(os.Environ(), "CGCTL_CONFIG="+os.DevNull)
+	cmd.Env = append(os.Environ(), "CGCTL_CONFIG="+os.DevNull, "CGCTL_TOKEN="+token,
+		"CGCTL_TOKEN_FILE=")
 	cmd.Stderr = &lineLogger{logger: logger}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = workerStops

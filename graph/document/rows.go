@@ -125,6 +125,14 @@ func SymbolCount(value []byte) int {
 	return int(min(in.Uint(), MaxSection/minSymbolSize))
 }
 
+// RepoOf returns the repository that a document's first Y row names; zero if it is malformed.
+func RepoOf(value []byte) graph.RepoID {
+	in := wire.Decoder{B: value}
+	in.Byte()
+	in.Uint()
+	return graph.RepoID(in.Uint())
+}
+
 // Decode fills in one section from the concatenated values of its rows. Empty data is an absent
 // section. The document keeps no reference to data.
 func (d *Document) Decode(section byte, data []byte) error {

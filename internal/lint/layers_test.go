@@ -23,6 +23,9 @@ const layers = `
 0 |                                       < internal/units
 0 |                                       < internal/rowblock
 0 |                                       < internal/buildinfo
+0 |                                       < internal/certs
+0 |                                       < internal/roots
+0 |                                       < internal/safetext
 0 |                                       < graph/camel
 0 |                                       < graph/wire
 0 | graph/camel graph/wire                < graph
@@ -70,7 +73,8 @@ const layers = `
 2 | graph                                 < query/querytest/memory
 2 | graph                                 < txn
 2 | graph                                 < cluster/jobs
-2 | graph cluster/jobs                    < cluster
+2 | graph                                 < cluster/access
+2 | graph cluster/jobs cluster/access     < cluster
 2 |                                       < ingest/flow
 2 | graph                                 < ingest/lang
 2 | graph ingest/lang                     < ingest/golang
@@ -87,7 +91,7 @@ const layers = `
 2 | ingest/lang                           < ingest/tables/outline
 2 | graph ingest/lang ingest/flow ingest/pick ingest/tables/packages ingest/tables/library
     ingest/tables/outline < ingest/tables
-2 | graph                                 < ingest/checkout
+2 | graph internal/roots internal/safetext < ingest/checkout
 2 | graph ingest/lang                     < ingest/scip
 2 | graph ingest/lang                     < ingest/memo
 2 | graph ingest/lang                     < ingest/routes
@@ -97,13 +101,14 @@ const layers = `
 2 | graph                                 < backup/store
 2 | graph backup/store internal/rowblock  < backup
 2 | api/...                               < api/...
-2 | graph api/...                         < api
+2 | graph api/... internal/safetext       < api
 2 | graph embed vector                    < internal/vectorize
 2 | cluster                               < cluster/placement
 
 3 | graph api api/...                     < node/transport
 3 | graph cluster raftlog                 < node/host
-3 | graph cluster node/host node/datadir internal/units backup/store < node/settings
+3 | graph cluster node/host node/datadir internal/units backup/store internal/certs
+    < node/settings
 3 | graph raftlog                         < node/datadir
 3 | graph txn cluster                     < node/oracle
 3 | graph shard cluster                   < node/retention
@@ -116,7 +121,7 @@ const layers = `
 3 | graph query query/parse query/temporal query/value api/... < node/wire
 3 | graph                                 < node/admission
 3 | graph graph/moment graph/statistics query query/ast query/parse query/check api api/...
-    node/admission node/wire node/txns internal/shardsearch query/search < node/queries
+    node/admission node/wire node/txns internal/shardsearch query/search node/auth < node/queries
 3 | graph raftlog shard/fetch             < node/checkpoints
 3 | graph api api/... shard raftlog cluster node/transport node/datadir node/checkpoints
     < node/group
@@ -125,18 +130,20 @@ const layers = `
 3 | graph cluster api/...                 < node/operators
 3 | graph api api/... backup backup/store cluster shard internal/rowblock node/reads node/views
     < node/backups
-3 | graph cluster cluster/jobs api/... api node/operators < node/jobs
+3 | graph cluster cluster/jobs api/... api node/operators internal/safetext < node/jobs
+3 | graph graph/document cluster cluster/access api/... node/jobs internal/roots internal/safetext
+    < node/auth
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
-    node/backups < node
-3 | graph api api/... graph/document embed internal/vectorize < codegraph
+    node/backups node/auth internal/certs < node
+3 | graph api api/... graph/document embed internal/vectorize internal/certs < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
-4 | codegraph graph api api/...           < internal/localcluster
+4 | codegraph graph api api/... internal/certs < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
 4 | graph ingest ingest/lang              < bench/resolve
 4 | graph embed ingest                    < bench/searcheval/corpus
@@ -169,7 +176,7 @@ const layers = `
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
     cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
-    backup/store cmd/cgctl/rollout < cmd/cgctl
+    backup/store cmd/cgctl/rollout internal/certs internal/safetext < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint

@@ -24,4 +24,6 @@ const (
 	ClosedTooHigh  Bug = "closed-too-high" // a closed timestamp is above a write under way
 	NoBarrier      Bug = "no-barrier"      // a new leader serves before its term's barrier
 	StaleDocuments Bug = "stale-documents" // a deleted file stays in the search index
+
+	UnscopedInEdges Bug = "unscoped-in-edges" // a restricted reader sees all incoming edges
 )

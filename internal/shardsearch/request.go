@@ -43,7 +43,8 @@ type Filter struct {
 	Repo      graph.RepoID
 	Kinds     graph.KindSet
 	Languages []string
-	Paths     []string // patterns; see MatchPath
+	Paths     []string     // patterns; see MatchPath
+	Scope     *graph.Scope // set by the shard from its view; never encoded
 	IDs       map[graph.VertexID]bool
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/auth"
 )
 
 // Conversations serves ConversationService by the servers of the single calls (QS5).
@@ -19,7 +20,7 @@ type Conversations struct {
 	Queries  queryv1.QueryServiceServer
 	Vertices queryv1.VertexServiceServer
 	// Around does for a request what the port does for a call of a method.
-	Around func(method string, serve func() error) error
+	Around func(ctx context.Context, method string, req any, serve func(context.Context) error) error
 }
 
 // Converse implements ConversationService.
@@ -48,13 +49,16 @@ func (c *Conversations) answer(req *queryv1.ConverseRequest, stream grpc.ServerS
 	}
 	switch r := req.GetRequest().(type) {
 	case *queryv1.ConverseRequest_Execute:
-		return c.Around(queryv1.QueryService_Execute_FullMethodName, func() error {
-			return c.Queries.Execute(r.Execute, &reply[queryv1.ExecuteResponse]{stream, ctx})
-		})
+		return c.Around(ctx, queryv1.QueryService_Execute_FullMethodName, r.Execute,
+			func(ctx context.Context) error {
+				return c.Queries.Execute(r.Execute, &reply[queryv1.ExecuteResponse]{stream, ctx})
+			})
 	case *queryv1.ConverseRequest_GetVertices:
-		return c.Around(queryv1.VertexService_GetVertices_FullMethodName, func() error {
-			return c.Vertices.GetVertices(r.GetVertices, &reply[queryv1.GetVerticesResponse]{stream, ctx})
-		})
+		return c.Around(ctx, queryv1.VertexService_GetVertices_FullMethodName, r.GetVertices,
+			func(ctx context.Context) error {
+				return c.Vertices.GetVertices(r.GetVertices,
+					&reply[queryv1.GetVerticesResponse]{stream, ctx})
+			})
 	}
 	return api.Status(graph.Errorf("query.Converse", graph.KindUnsupported,
 		"this node does not support the request type on a "+
@@ -72,6 +76,9 @@ func (r *reply[M]) Context() context.Context { return r.ctx }
 
 // Send implements grpc.ServerStreamingServer.
 func (r *reply[M]) Send(m *M) error {
+	if err := auth.Revoked(r.ctx); err != nil {
+		return err
+	}
 	out := &queryv1.ConverseResponse{}
 	switch m := any(m).(type) {
 	case *queryv1.ExecuteResponse:

@@ -5,22 +5,20 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 
 	"github.com/codegraphdb/codegraph/api"
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/admission"
+	"github.com/codegraphdb/codegraph/node/auth"
 )
 
 // running lists what is being asked on this node (QS1).
@@ -103,12 +101,16 @@ func (r *running) cancel(id, by string) (*queryv1.RunningQuery, error) {
 	}
 	r.mu.Unlock()
 	if found == nil {
-		return nil, graph.Errorf("query.CancelQuery", graph.KindNotFound, "no query %s is running", id).
-			WithRemedy("it may have finished; see SHOW QUERIES")
+		return nil, notRunning(id)
 	}
 	found.end(graph.Errorf("query.CancelQuery", graph.KindCanceled, "query %s was cancelled by %s", id,
 		by).WithReason(graph.ReasonKilled))
 	return r.describe(found), nil
+}
+
+func notRunning(id string) error {
+	return graph.Errorf("query.CancelQuery", graph.KindNotFound, "no query %s is running", id).
+		WithRemedy("it may have finished; see SHOW QUERIES")
 }
 
 // asksFor is what a request asks for.
@@ -129,21 +131,6 @@ func asksFor(req request) string {
 		words = append(words, r.GetRepo())
 	}
 	return strings.Join(words, " ")
-}
-
-// principal names who asks: the subject of the certificate, else the address.
-func principal(ctx context.Context) string {
-	p, ok := peer.FromContext(ctx)
-	if !ok {
-		return "somebody"
-	}
-	if t, ok := p.AuthInfo.(credentials.TLSInfo); ok && len(t.State.PeerCertificates) > 0 {
-		return t.State.PeerCertificates[0].Subject.String()
-	}
-	if a, ok := p.Addr.(*net.TCPAddr); ok {
-		return a.IP.String()
-	}
-	return fmt.Sprint(p.Addr)
 }
 
 // pushBack tells clients that retry by gRPC's service config to wait a while.
@@ -177,6 +164,10 @@ func (s *Server) ListQueries(ctx context.Context, _ *queryv1.ListQueriesRequest)
 		})
 	}
 	wg.Wait()
+	if !auth.From(ctx).IsAdmin() {
+		resp.Queries = slices.DeleteFunc(resp.Queries,
+			func(q *queryv1.RunningQuery) bool { return q.GetPrincipal() != auth.Who(ctx) })
+	}
 	slices.Sort(resp.Unreachable)
 	slices.SortFunc(resp.Queries, func(a, b *queryv1.RunningQuery) int {
 		return cmp.Or(cmp.Compare(b.GetElapsedMicros(), a.GetElapsedMicros()),
@@ -198,6 +189,13 @@ func (s *Server) listAt(ctx context.Context, node string) ([]*queryv1.RunningQue
 func (s *Server) CancelQuery(ctx context.Context, req *queryv1.CancelQueryRequest) (
 	*queryv1.CancelQueryResponse, error) {
 	id := req.GetQueryId()
+	if !auth.From(ctx).IsAdmin() {
+		own, err := s.ListQueries(ctx, nil)
+		if err != nil || !slices.ContainsFunc(own.GetQueries(),
+			func(q *queryv1.RunningQuery) bool { return q.GetId() == id }) {
+			return nil, cmp.Or(err, notRunning(id))
+		}
+	}
 	short, _, _ := strings.Cut(id, "-")
 	if short != "" && !strings.HasPrefix(s.Node, short) {
 		for _, node := range s.Cluster.Others() {
@@ -206,7 +204,7 @@ func (s *Server) CancelQuery(ctx context.Context, req *queryv1.CancelQueryReques
 			}
 		}
 	}
-	q, err := s.running.cancel(id, principal(ctx))
+	q, err := s.running.cancel(id, auth.Who(ctx))
 	return &queryv1.CancelQueryResponse{Query: q}, err
 }
 

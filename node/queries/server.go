@@ -15,6 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
+	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
@@ -110,7 +111,7 @@ type question struct {
 // Options are those of the request, or what a token makes of them.
 func (s *Server) ask(ctx context.Context, req request, o *queryv1.ReadOptions) (
 	*question, context.Context, error) {
-	who, priority := principal(ctx), admission.Priority(o.GetPriority())
+	who, priority := auth.Who(ctx), admission.Priority(o.GetPriority())
 	if err := s.gate.Enter(ctx, who, priority); err != nil {
 		return nil, nil, pushBack(ctx, err)
 	}
@@ -138,8 +139,16 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
 		Procedures: q.server.procedure, Plans: q.server.plans, Index: q.reading.Index,
-		Statistics: q.server.Cluster.Statistics()}
+		Statistics: q.server.statistics(ctx)}
 	return nil
+}
+
+// statistics cover all repositories, so the plans of a restricted reader are made without them.
+func (s *Server) statistics(ctx context.Context) *statistics.Graph {
+	if !auth.From(ctx).ReadsAll() {
+		return nil
+	}
+	return s.Cluster.Statistics()
 }
 
 // close ends a question and gives back what it held.

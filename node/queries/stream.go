@@ -191,9 +191,9 @@ func notRepeatable() error {
 }
 
 // Explain implements QueryService.
-func (s *Server) Explain(_ context.Context, req *queryv1.ExplainRequest) (
+func (s *Server) Explain(ctx context.Context, req *queryv1.ExplainRequest) (
 	*queryv1.ExplainResponse, error) {
-	env := &query.Env{Procedures: s.procedure, Statistics: s.Cluster.Statistics()}
+	env := &query.Env{Procedures: s.procedure, Statistics: s.statistics(ctx)}
 	text, err := env.Explain(req.GetQuery())
 	if err != nil {
 		return nil, wire.Describe(err)

@@ -5,6 +5,7 @@ import (
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
 )
@@ -13,6 +14,9 @@ import (
 // with the memory of the question.
 func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
+	if err := auth.From(ctx).RequireGraphWrite(); err != nil {
+		return err
+	}
 	err := q.commit(ctx, req, params, send)
 	if graph.IsKind(err, graph.KindCanceled) { // else it says what became of the changes
 		return failed(ctx, err)
@@ -45,6 +49,9 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
 	})
 	if err != nil {
 		return wire.Describe(err)
+	}
+	if out.Changes.VerticesDeleted+out.Changes.EdgesDeleted > 0 {
+		auth.Destructive(ctx)
 	}
 	trailer.Token = max(trailer.Token, uint64(commit))
 	trailer.Changes = wire.Changes(&out.Changes)

@@ -40,6 +40,9 @@ func Answer(ctx context.Context, r Reader, fast query.Source, req *peerv1.ReadRe
 		if w.Owners.GetRepoId() == 0 { // no repository: the question is who answers
 			return &peerv1.ReadResponse{}, nil
 		}
+		if w.Owners.GetIdsOnly() {
+			return answerOwnerIDs(ctx, r, w.Owners.GetRepoId())
+		}
 		limit := int(w.Owners.GetLimit())
 		if limit <= 0 || limit > OwnersPage {
 			limit = OwnersPage
@@ -144,7 +147,7 @@ func scanPage(ctx context.Context, r Reader, fast query.Source, spec *graph.Scan
 
 // ViewFromPeer returns the view of a request.
 func ViewFromPeer(v *peerv1.View) graph.View {
-	out := graph.View{At: graph.Timestamp(v.GetAt())}
+	out := graph.View{At: graph.Timestamp(v.GetAt()), Scope: scopeFromPeer(v.GetScope())}
 	pairs := v.GetOutcomes()
 	for i := 0; i+1 < len(pairs); i += 2 {
 		out.Outcomes = append(out.Outcomes, graph.Outcome{Import: graph.Timestamp(pairs[i]),
@@ -155,7 +158,7 @@ func ViewFromPeer(v *peerv1.View) graph.View {
 
 // ViewToPeer makes the view of a request.
 func ViewToPeer(v graph.View, minApplied uint64) *peerv1.View {
-	out := &peerv1.View{At: uint64(v.At), MinApplied: minApplied}
+	out := &peerv1.View{At: uint64(v.At), MinApplied: minApplied, Scope: scopeToPeer(v.Scope)}
 	for _, o := range v.Outcomes {
 		out.Outcomes = append(out.Outcomes, uint64(o.Import), uint64(o.Commit))
 	}

@@ -24,6 +24,7 @@ type Options struct {
 	Place
 	Upkeep
 	Certificates
+	Security
 	Labour
 	Search
 	CacheSize    int64
@@ -68,8 +69,9 @@ type Upkeep struct {
 
 // Labour is what a node runs beside itself: processes that take repositories in for the cluster.
 type Labour struct {
-	Workers      int   // -1: one, if the program for it lies beside this one
-	WorkerMemory int64 // of each
+	Workers      int    // -1: one, if the program for it lies beside this one
+	WorkerMemory int64  // of each
+	WorkerToken  string // their credentials on a node without certificates
 }
 
 // Search configures the search index and the embedding models.
@@ -101,6 +103,9 @@ func (o *Options) Validate() error {
 	if o.DataDir == "" {
 		return graph.Errorf(op, graph.KindInvalid, "data-dir is not set").
 			WithRemedy("set --data-dir, or try `codegraphd dev`")
+	}
+	if err := o.validateOIDC(); err != nil {
+		return err
 	}
 	given := 0
 	for _, f := range []string{o.TLSCert, o.TLSKey, o.TLSCA} {

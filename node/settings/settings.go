@@ -26,7 +26,7 @@ type Setting struct {
 }
 
 // All lists every configuration key of codegraphd.
-var All = []Setting{
+var All = append([]Setting{
 	{"data-dir", "", "data directory of this node; required except in dev mode",
 		str(func(o *Options) *string { return &o.DataDir })},
 	{"config", "", "YAML configuration file; its keys are the flag names", nil},
@@ -104,7 +104,7 @@ var All = []Setting{
 		func(o *Options, v string) (err error) { o.ScrubRate, err = units.ParseSize(v); return }},
 	{"log-level", "info", "log level: debug, info, warn or error",
 		str(func(o *Options) *string { return &o.LogLevel })},
-}
+}, securitySettings...)
 
 func str(field func(*Options) *string) func(*Options, string) error {
 	return func(o *Options, v string) error { *field(o) = v; return nil }

@@ -1,18 +1,21 @@
 package settings
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"net/url"
 	"os"
+	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/certs"
 )
 
 // PeerURI is the URI that a node's certificate must carry as a subject alternative name: it tells
 // the nodes of a cluster from clients whose certificates the same authority signed.
 func PeerURI(clusterName string) *url.URL {
-	return &url.URL{Scheme: "codegraph", Host: clusterName, Path: "/peer"}
+	return certs.PeerURI(clusterName)
 }
 
 // TLS are the three uses of a node's certificate; all nil without certificates.
@@ -20,6 +23,17 @@ type TLS struct {
 	Client   *tls.Config // the client port: the server shows its certificate
 	Peer     *tls.Config // the peer port: both sides show a node's certificate
 	PeerDial *tls.Config // connections to other nodes' peer ports
+
+	Leaf, CA *x509.Certificate // the node's certificate, and the one of tls-ca that signed it
+	Fault    error             // why other nodes would refuse the node's certificate
+
+	clusterName string
+}
+
+// VerifyClient checks the certificate chain of a client, and reports whether it is a node's.
+func (t *TLS) VerifyClient(chain []*x509.Certificate) (node bool, err error) {
+	err = certs.Verify(chain, t.Peer.ClientCAs, x509.ExtKeyUsageClientAuth)
+	return err == nil && isPeer(chain[0], t.clusterName) == nil, err
 }
 
 // LoadTLS reads the files and checks that they make a node of the cluster.
@@ -41,22 +55,40 @@ func (o *Options) LoadTLS() (TLS, error) {
 		return TLS{}, graph.Errorf(op, graph.KindInvalid, "tls-ca: %s has no certificate",
 			o.TLSCA)
 	}
-	certs := []tls.Certificate{cert}
-	check := checkPeer(o.ClusterName)
-	leaf, err := x509.ParseCertificate(cert.Certificate[0])
-	if err == nil {
-		err = isPeer(leaf, o.ClusterName)
+	var chain []*x509.Certificate
+	for _, der := range cert.Certificate {
+		if c, err := x509.ParseCertificate(der); err == nil {
+			chain = append(chain, c)
+		}
 	}
+	err = cmp.Or(isPeer(cert.Leaf, o.ClusterName), certs.CheckDates(cert.Leaf, time.Now()))
 	if err != nil {
 		return TLS{}, graph.Errorf(op, graph.KindInvalid, "tls-cert: %w", err)
 	}
+	own, check := []tls.Certificate{cert}, checkPeer(o.ClusterName)
 	return TLS{
-		Client: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: certs},
-		Peer: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: certs, ClientCAs: pool,
+		Client: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: own,
+			ClientAuth: tls.RequestClientCert},
+		Peer: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: own, ClientCAs: pool,
 			ClientAuth: tls.RequireAndVerifyClientCert, VerifyConnection: check},
-		PeerDial: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: certs, RootCAs: pool,
+		PeerDial: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: own, RootCAs: pool,
 			VerifyConnection: check},
+		Leaf: cert.Leaf, CA: signerOf(chain[len(chain)-1], certs.Parse(pem)),
+		Fault: cmp.Or(certs.Verify(chain, pool, x509.ExtKeyUsageServerAuth),
+			certs.Verify(chain, pool, x509.ExtKeyUsageClientAuth)),
+		clusterName: o.ClusterName,
 	}, nil
+}
+
+// signerOf returns the longest-lived authority that signed a certificate, else the certificate.
+func signerOf(cert *x509.Certificate, authorities []*x509.Certificate) *x509.Certificate {
+	var best *x509.Certificate
+	for _, ca := range authorities {
+		if cert.CheckSignatureFrom(ca) == nil && (best == nil || ca.NotAfter.After(best.NotAfter)) {
+			best = ca
+		}
+	}
+	return cmp.Or(best, cert)
 }
 
 func checkPeer(clusterName string) func(tls.ConnectionState) error {

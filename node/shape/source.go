@@ -45,7 +45,7 @@ type sharded struct {
 
 // Over lays the topology over a source of rows that reads at a view.
 func (k *Keeper) Over(rows Rows, read *views.Read) query.Source {
-	if read.By == views.Leaders {
+	if read.By == views.Leaders || read.Scope != nil { // the topology has no owners to filter by
 		return rows
 	}
 	return sharded{&Source{Source: rows, all: rows,
@@ -56,7 +56,7 @@ func (k *Keeper) Over(rows Rows, read *views.Read) query.Source {
 func (k *Keeper) OverShard(rows query.Source, id uint64, state *shard.Shard,
 	view graph.View) query.Source {
 	t := k.now.Load()
-	if t == nil || t.states[id] != state {
+	if t == nil || t.states[id] != state || view.Scope != nil {
 		return rows
 	}
 	at := slices.IndexFunc(t.Parts(), func(p *topology.Part) bool { return p.Shard() == id })
@@ -67,7 +67,7 @@ func (k *Keeper) OverShard(rows query.Source, id uint64, state *shard.Shard,
 
 func (k *Keeper) view(read *views.Read, rows topology.ReadRows) *topology.View {
 	t := k.now.Load()
-	if t == nil || read.By == views.Leaders || !k.serves(t, read) {
+	if t == nil || read.By == views.Leaders || read.Scope != nil || !k.serves(t, read) {
 		return nil
 	}
 	return t.Open(read.At, t.sees(read.View()), rows)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 )
@@ -66,6 +67,8 @@ type Options struct {
 	// TLS secures outgoing connections; nil means plain text. The server's side is the business
 	// of the grpc.Server given to Register. An empty ServerName means the host of the address.
 	TLS *tls.Config
+	// Credentials replace TLS, for certificates that are renewed while the transport runs.
+	Credentials credentials.TransportCredentials
 	// Logger receives connects, breaks and refusals; nil discards them.
 	Logger *slog.Logger
 	// Intercept is asked before a call or a reply leaves for peer; an error fails the call or

@@ -83,7 +83,9 @@ func (p *peer) close(err error) {
 // dial makes a gRPC connection to a node. Its address is resolved at each connect.
 func (t *Transport) dial(nodeID string) (*grpc.ClientConn, error) {
 	creds := insecure.NewCredentials()
-	if t.opts.TLS != nil {
+	if t.opts.Credentials != nil {
+		creds = &hostCredentials{t.opts.Credentials, ""}
+	} else if t.opts.TLS != nil {
 		creds = &hostCredentials{credentials.NewTLS(t.opts.TLS), t.opts.TLS.ServerName}
 	}
 	dialer := func(ctx context.Context, _ string) (net.Conn, error) {

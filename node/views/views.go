@@ -40,6 +40,8 @@ type Read struct {
 	*cluster.ViewInfo
 	By   By
 	Late []closed.Late // shards that the timestamp did not wait for
+
+	Scope *graph.Scope // nil if the caller may read everything
 }
 
 // Deps are what choosing takes from the node.
@@ -147,12 +149,12 @@ func (c *Chooser) closed(ctx context.Context, s *cluster.Snapshot, token graph.T
 	case token > at:
 		c.Hurry()
 		view, err := c.session(ctx, s, token)
-		return &Read{view, Closed, late}, err
+		return &Read{ViewInfo: view, By: Closed, Late: late}, err
 	case at == 0: // this node has just begun, or the cluster with transactions
 		return c.fresh(ctx, token)
 	}
 	if m := c.last.Load(); m != nil && m.state == s && m.view.At == at {
-		return &Read{m.view, Closed, late}, nil
+		return &Read{ViewInfo: m.view, By: Closed, Late: late}, nil
 	}
 	view, err := s.ViewDecided(at, 0) // Decided has seen to it
 	if graph.IsKind(err, graph.KindNotFound) {
@@ -161,7 +163,7 @@ func (c *Chooser) closed(ctx context.Context, s *cluster.Snapshot, token graph.T
 	if err == nil {
 		c.last.Store(&made{s, view})
 	}
-	return &Read{view, Closed, late}, err
+	return &Read{ViewInfo: view, By: Closed, Late: late}, err
 }
 
 // session makes the view at a token that is not closed yet, without the oracle.

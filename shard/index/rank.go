@@ -6,14 +6,17 @@ import (
 	"sync"
 
 	"github.com/codegraphdb/codegraph/fulltext"
+	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/shardsearch"
 	"github.com/codegraphdb/codegraph/vector"
 )
 
-func (s *snapshot) stats(terms []string) *shardsearch.Response {
+func (s *snapshot) stats(terms []string, scope *graph.Scope) *shardsearch.Response {
 	resp := &shardsearch.Response{Stats: fulltext.Stats{Freq: make([]int64, len(terms))}}
 	for _, p := range s.parts {
-		resp.Stats.Add(p.text.Stats(terms, p.live))
+		if p, ok := p.filtered(&shardsearch.Filter{Scope: scope}); ok {
+			resp.Stats.Add(p.text.Stats(terms, p.live))
+		}
 	}
 	return resp
 }
@@ -173,7 +176,8 @@ func (r *ranking) choose(hits []vector.Hit) {
 
 // filtered returns the part with only the rows that pass a filter; false if there is none.
 func (p part) filtered(f *shardsearch.Filter) (_ part, ok bool) {
-	if f.Repo == 0 && f.Kinds == 0 && len(f.Languages)+len(f.Paths)+len(f.IDs) == 0 {
+	if f.Scope == nil && f.Repo == 0 && f.Kinds == 0 &&
+		len(f.Languages)+len(f.Paths)+len(f.IDs) == 0 {
 		return p, len(p.keys) > 0
 	}
 	out := part{p.segment, vector.NewBitmap(len(p.keys)), vector.NewBitmap(len(p.keys)), p.graph}
@@ -196,7 +200,7 @@ func (p part) filtered(f *shardsearch.Filter) (_ part, ok bool) {
 
 func (f *file) passes(filter *shardsearch.Filter) bool {
 	matches := func(pattern string) bool { return shardsearch.MatchPath(pattern, f.Path) }
-	return (filter.Repo == 0 || filter.Repo == f.Repo) &&
+	return (filter.Repo == 0 || filter.Repo == f.Repo) && filter.Scope.Owns(f.Owner) &&
 		(len(filter.Languages) == 0 || slices.Contains(filter.Languages, f.lang)) &&
 		(len(filter.Paths) == 0 || slices.ContainsFunc(filter.Paths, matches))
 }

@@ -31,6 +31,10 @@ func (c *Cache) Serve(ctx context.Context, r Replica, req *shardsearch.Request) 
 		req.Model.Dim > vector.MaxDim, len(req.Vector) != 0 && len(req.Vector) != req.Model.Dim:
 		return nil, graph.Errorf("search", graph.KindInvalid, "malformed request to shard %d", r.ID)
 	}
+	if r.At.Scope != nil { // the index is shared, so it is built from every document
+		scoped := *req
+		scoped.Filter.Scope, r.At.Scope, req = r.At.Scope, nil, &scoped
+	}
 	key := snapshotKey{shard: r.ID, model: req.Model,
 		graphs: req.Accuracy == shardsearch.AccuracyFast}
 	if key.state, err = r.View.ImportState(); err != nil {
@@ -43,7 +47,7 @@ func (c *Cache) Serve(ctx context.Context, r Replica, req *shardsearch.Request) 
 	case snap == nil:
 		return &shardsearch.Response{Loading: true}, nil
 	case req.Op == shardsearch.OpStats:
-		return snap.stats(req.Terms), nil
+		return snap.stats(req.Terms, req.Filter.Scope), nil
 	}
 	return snap.rank(req)
 }

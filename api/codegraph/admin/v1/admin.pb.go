@@ -141,8 +141,10 @@ type StatusResponse struct {
 	UnavailableShards []uint64 `protobuf:"varint,14,rep,packed,name=unavailable_shards,json=unavailableShards,proto3" json:"unavailable_shards,omitempty"`
 	// Groups with fewer working replicas than the replication factor.
 	UnderReplicatedShards []uint64 `protobuf:"varint,15,rep,packed,name=under_replicated_shards,json=underReplicatedShards,proto3" json:"under_replicated_shards,omitempty"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	// Security risks; they do not affect ready.
+	Warnings      []string `protobuf:"bytes,20,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StatusResponse) Reset() {
@@ -276,6 +278,13 @@ func (x *StatusResponse) GetUnavailableShards() []uint64 {
 func (x *StatusResponse) GetUnderReplicatedShards() []uint64 {
 	if x != nil {
 		return x.UnderReplicatedShards
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
 	}
 	return nil
 }
@@ -2013,7 +2022,7 @@ var File_codegraph_admin_v1_admin_proto protoreflect.FileDescriptor
 const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\n" +
 	"\x1ecodegraph/admin/v1/admin.proto\x12\x12codegraph.admin.v1\x1a\x1dcodegraph/admin/v1/jobs.proto\"\x0f\n" +
-	"\rStatusRequest\"\xfe\x03\n" +
+	"\rStatusRequest\"\x9a\x04\n" +
 	"\x0eStatusResponse\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +
@@ -2033,7 +2042,8 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\x05ready\x18\f \x01(\bR\x05ready\x12\x1a\n" +
 	"\bproblems\x18\r \x03(\tR\bproblems\x12-\n" +
 	"\x12unavailable_shards\x18\x0e \x03(\x04R\x11unavailableShards\x126\n" +
-	"\x17under_replicated_shards\x18\x0f \x03(\x04R\x15underReplicatedShards\"\x12\n" +
+	"\x17under_replicated_shards\x18\x0f \x03(\x04R\x15underReplicatedShards\x12\x1a\n" +
+	"\bwarnings\x18\x14 \x03(\tR\bwarnings\"\x12\n" +
 	"\x10ListNodesRequest\"\xff\x02\n" +
 	"\x04Node\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12%\n" +

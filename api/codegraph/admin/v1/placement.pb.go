@@ -285,7 +285,9 @@ type Placement struct {
 	// The steps alone do not reach the goal; problems says why.
 	Blocked bool `protobuf:"varint,9,opt,name=blocked,proto3" json:"blocked,omitempty"`
 	// The node could not confirm with the meta leader that it is up to date.
-	Stale         bool `protobuf:"varint,10,opt,name=stale,proto3" json:"stale,omitempty"`
+	Stale bool `protobuf:"varint,10,opt,name=stale,proto3" json:"stale,omitempty"`
+	// Security risks, as in StatusResponse.
+	Warnings      []string `protobuf:"bytes,20,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -388,6 +390,13 @@ func (x *Placement) GetStale() bool {
 		return x.Stale
 	}
 	return false
+}
+
+func (x *Placement) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // GetPlacementRequest is empty.
@@ -657,7 +666,7 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\boperator\x18\a \x01(\v2\x1c.codegraph.admin.v1.OperatorR\boperator\"5\n" +
 	"\aProblem\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x16\n" +
-	"\x06remedy\x18\x02 \x01(\tR\x06remedy\"\x99\x03\n" +
+	"\x06remedy\x18\x02 \x01(\tR\x06remedy\"\xb5\x03\n" +
 	"\tPlacement\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12-\n" +
 	"\x12replication_factor\x18\x02 \x01(\rR\x11replicationFactor\x12,\n" +
@@ -669,7 +678,8 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\bproblems\x18\b \x03(\v2\x1b.codegraph.admin.v1.ProblemR\bproblems\x12\x18\n" +
 	"\ablocked\x18\t \x01(\bR\ablocked\x12\x14\n" +
 	"\x05stale\x18\n" +
-	" \x01(\bR\x05stale\"\x15\n" +
+	" \x01(\bR\x05stale\x12\x1a\n" +
+	"\bwarnings\x18\x14 \x03(\tR\bwarnings\"\x15\n" +
 	"\x13GetPlacementRequest\"S\n" +
 	"\x14GetPlacementResponse\x12;\n" +
 	"\tplacement\x18\x01 \x01(\v2\x1d.codegraph.admin.v1.PlacementR\tplacement\"\xc3\x02\n" +

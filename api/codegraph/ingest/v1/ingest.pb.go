@@ -528,9 +528,11 @@ type OpenResponse struct {
 	// A timestamp at which the repository's last revision can be read; zero if there is none.
 	BaseTimestamp uint64 `protobuf:"varint,7,opt,name=base_timestamp,json=baseTimestamp,proto3" json:"base_timestamp,omitempty"`
 	// Unset below cluster version 2: the import must then write no search documents.
-	Search        *SearchSettings `protobuf:"bytes,8,opt,name=search,proto3" json:"search,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Search *SearchSettings `protobuf:"bytes,8,opt,name=search,proto3" json:"search,omitempty"`
+	// Batches of this import must come with WriteRequest.owner_paths.
+	SendOwnerPaths bool `protobuf:"varint,12,opt,name=send_owner_paths,json=sendOwnerPaths,proto3" json:"send_owner_paths,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *OpenResponse) Reset() {
@@ -617,6 +619,13 @@ func (x *OpenResponse) GetSearch() *SearchSettings {
 		return x.Search
 	}
 	return nil
+}
+
+func (x *OpenResponse) GetSendOwnerPaths() bool {
+	if x != nil {
+		return x.SendOwnerPaths
+	}
+	return false
 }
 
 // Model is an embedding model.
@@ -1111,7 +1120,10 @@ type WriteRequest struct {
 	Batch []byte `protobuf:"bytes,3,opt,name=batch,proto3" json:"batch,omitempty"`
 	// Id of the node that shall take the batch and not forward it; empty means any. If that node does
 	// not lead the shard, the error names the leader and its address. Another node refuses.
-	NodeId        string `protobuf:"bytes,4,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	NodeId string `protobuf:"bytes,4,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// The paths of the owners that have rows in the batch. An owner id is a hash of repository and
+	// path, so they prove that the rows belong to the import's repository.
+	OwnerPaths    [][]byte `protobuf:"bytes,8,rep,name=owner_paths,json=ownerPaths,proto3" json:"owner_paths,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1172,6 +1184,13 @@ func (x *WriteRequest) GetNodeId() string {
 		return x.NodeId
 	}
 	return ""
+}
+
+func (x *WriteRequest) GetOwnerPaths() [][]byte {
+	if x != nil {
+		return x.OwnerPaths
+	}
+	return nil
 }
 
 // WriteResponse acknowledges a batch.
@@ -1746,7 +1765,7 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\vMapResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x122\n" +
 	"\x06shards\x18\x02 \x03(\v2\x1a.codegraph.ingest.v1.ShardR\x06shards\x12/\n" +
-	"\x05nodes\x18\x03 \x03(\v2\x19.codegraph.ingest.v1.NodeR\x05nodes\"\xd1\x02\n" +
+	"\x05nodes\x18\x03 \x03(\v2\x19.codegraph.ingest.v1.NodeR\x05nodes\"\xfb\x02\n" +
 	"\fOpenResponse\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\x12\x17\n" +
@@ -1755,7 +1774,8 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\x06shards\x18\x05 \x03(\v2\x1a.codegraph.ingest.v1.ShardR\x06shards\x12!\n" +
 	"\flease_millis\x18\x06 \x01(\rR\vleaseMillis\x12%\n" +
 	"\x0ebase_timestamp\x18\a \x01(\x04R\rbaseTimestamp\x12;\n" +
-	"\x06search\x18\b \x01(\v2#.codegraph.ingest.v1.SearchSettingsR\x06search\"K\n" +
+	"\x06search\x18\b \x01(\v2#.codegraph.ingest.v1.SearchSettingsR\x06search\x12(\n" +
+	"\x10send_owner_paths\x18\f \x01(\bR\x0esendOwnerPaths\"K\n" +
 	"\x05Model\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04spec\x18\x02 \x01(\tR\x04spec\x12\x1e\n" +
@@ -1784,12 +1804,14 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\"<\n" +
 	"\fBaseResponse\x12,\n" +
-	"\x04rows\x18\x01 \x03(\v2\x18.codegraph.ingest.v1.RowR\x04rows\"n\n" +
+	"\x04rows\x18\x01 \x03(\v2\x18.codegraph.ingest.v1.RowR\x04rows\"\x8f\x01\n" +
 	"\fWriteRequest\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05batch\x18\x03 \x01(\fR\x05batch\x12\x17\n" +
-	"\anode_id\x18\x04 \x01(\tR\x06nodeId\",\n" +
+	"\anode_id\x18\x04 \x01(\tR\x06nodeId\x12\x1f\n" +
+	"\vowner_paths\x18\b \x03(\fR\n" +
+	"ownerPaths\",\n" +
 	"\rWriteResponse\x12\x1b\n" +
 	"\tlog_index\x18\x01 \x01(\x04R\blogIndex\">\n" +
 	"\x04Seal\x12\x19\n" +

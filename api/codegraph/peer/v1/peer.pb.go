@@ -158,7 +158,9 @@ type View struct {
 	// Only the confirmed leader of the shard answers, when nothing at or below at is under way.
 	Strong bool `protobuf:"varint,4,opt,name=strong,proto3" json:"strong,omitempty"`
 	// Term in which it was confirmed for this view; zero: it is to be confirmed.
-	Term          uint64 `protobuf:"varint,5,opt,name=term,proto3" json:"term,omitempty"`
+	Term uint64 `protobuf:"varint,5,opt,name=term,proto3" json:"term,omitempty"`
+	// If set, only the rows of these repositories are visible. Needs cluster version 2.
+	Scope         *Scope `protobuf:"bytes,10,opt,name=scope,proto3" json:"scope,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -228,6 +230,59 @@ func (x *View) GetTerm() uint64 {
 	return 0
 }
 
+func (x *View) GetScope() *Scope {
+	if x != nil {
+		return x.Scope
+	}
+	return nil
+}
+
+// Scope lists the repositories that a caller may read.
+type Scope struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Sorted.
+	RepoIds       []uint64 `protobuf:"varint,1,rep,packed,name=repo_ids,json=repoIds,proto3" json:"repo_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Scope) Reset() {
+	*x = Scope{}
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Scope) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Scope) ProtoMessage() {}
+
+func (x *Scope) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Scope.ProtoReflect.Descriptor instead.
+func (*Scope) Descriptor() ([]byte, []int) {
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Scope) GetRepoIds() []uint64 {
+	if x != nil {
+		return x.RepoIds
+	}
+	return nil
+}
+
 // ReadRequest reads from one shard.
 type ReadRequest struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -249,7 +304,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[1]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -261,7 +316,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[1]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -274,7 +329,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{1}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *ReadRequest) GetShardId() uint64 {
@@ -414,7 +469,7 @@ type Lookup struct {
 
 func (x *Lookup) Reset() {
 	*x = Lookup{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[2]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -426,7 +481,7 @@ func (x *Lookup) String() string {
 func (*Lookup) ProtoMessage() {}
 
 func (x *Lookup) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[2]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -439,7 +494,7 @@ func (x *Lookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lookup.ProtoReflect.Descriptor instead.
 func (*Lookup) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{2}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Lookup) GetIds() []byte {
@@ -468,7 +523,7 @@ type Expand struct {
 
 func (x *Expand) Reset() {
 	*x = Expand{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[3]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -480,7 +535,7 @@ func (x *Expand) String() string {
 func (*Expand) ProtoMessage() {}
 
 func (x *Expand) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[3]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -493,7 +548,7 @@ func (x *Expand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expand.ProtoReflect.Descriptor instead.
 func (*Expand) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{3}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Expand) GetIds() []byte {
@@ -515,15 +570,17 @@ type Owners struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	RepoId uint64                 `protobuf:"varint,1,opt,name=repo_id,json=repoId,proto3" json:"repo_id,omitempty"`
 	// Where the last answer stopped; empty to begin.
-	Cursor        []byte `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	Limit         uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	Cursor []byte `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Limit  uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	// Return the ids of all owners, 8 bytes each, instead of rows. Needs cluster version 2.
+	IdsOnly       bool `protobuf:"varint,4,opt,name=ids_only,json=idsOnly,proto3" json:"ids_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Owners) Reset() {
 	*x = Owners{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[4]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -535,7 +592,7 @@ func (x *Owners) String() string {
 func (*Owners) ProtoMessage() {}
 
 func (x *Owners) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[4]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -548,7 +605,7 @@ func (x *Owners) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Owners.ProtoReflect.Descriptor instead.
 func (*Owners) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{4}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Owners) GetRepoId() uint64 {
@@ -572,6 +629,13 @@ func (x *Owners) GetLimit() uint32 {
 	return 0
 }
 
+func (x *Owners) GetIdsOnly() bool {
+	if x != nil {
+		return x.IdsOnly
+	}
+	return false
+}
+
 // ReadResponse is a batch of vertices, adjacencies or rows in graph's encoding.
 type ReadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -589,7 +653,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[5]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -601,7 +665,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[5]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -614,7 +678,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{5}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReadResponse) GetData() []byte {
@@ -667,7 +731,7 @@ type RunFragmentRequest struct {
 
 func (x *RunFragmentRequest) Reset() {
 	*x = RunFragmentRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -679,7 +743,7 @@ func (x *RunFragmentRequest) String() string {
 func (*RunFragmentRequest) ProtoMessage() {}
 
 func (x *RunFragmentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[6]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -692,7 +756,7 @@ func (x *RunFragmentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunFragmentRequest.ProtoReflect.Descriptor instead.
 func (*RunFragmentRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{6}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RunFragmentRequest) GetRead() *ReadRequest {
@@ -727,7 +791,7 @@ type RunFragmentResponse struct {
 
 func (x *RunFragmentResponse) Reset() {
 	*x = RunFragmentResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -739,7 +803,7 @@ func (x *RunFragmentResponse) String() string {
 func (*RunFragmentResponse) ProtoMessage() {}
 
 func (x *RunFragmentResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[7]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -752,7 +816,7 @@ func (x *RunFragmentResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunFragmentResponse.ProtoReflect.Descriptor instead.
 func (*RunFragmentResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{7}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RunFragmentResponse) GetReply() []byte {
@@ -775,7 +839,7 @@ type WriteShardRequest struct {
 
 func (x *WriteShardRequest) Reset() {
 	*x = WriteShardRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -787,7 +851,7 @@ func (x *WriteShardRequest) String() string {
 func (*WriteShardRequest) ProtoMessage() {}
 
 func (x *WriteShardRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[8]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -800,7 +864,7 @@ func (x *WriteShardRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteShardRequest.ProtoReflect.Descriptor instead.
 func (*WriteShardRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{8}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *WriteShardRequest) GetShardId() uint64 {
@@ -841,7 +905,7 @@ type WriteShardResponse struct {
 
 func (x *WriteShardResponse) Reset() {
 	*x = WriteShardResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -853,7 +917,7 @@ func (x *WriteShardResponse) String() string {
 func (*WriteShardResponse) ProtoMessage() {}
 
 func (x *WriteShardResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[9]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -866,7 +930,7 @@ func (x *WriteShardResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteShardResponse.ProtoReflect.Descriptor instead.
 func (*WriteShardResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{9}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *WriteShardResponse) GetLogIndex() uint64 {
@@ -886,7 +950,7 @@ type ProposeMetaRequest struct {
 
 func (x *ProposeMetaRequest) Reset() {
 	*x = ProposeMetaRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -898,7 +962,7 @@ func (x *ProposeMetaRequest) String() string {
 func (*ProposeMetaRequest) ProtoMessage() {}
 
 func (x *ProposeMetaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[10]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -911,7 +975,7 @@ func (x *ProposeMetaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeMetaRequest.ProtoReflect.Descriptor instead.
 func (*ProposeMetaRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{10}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ProposeMetaRequest) GetCommand() []byte {
@@ -932,7 +996,7 @@ type ProposeMetaResponse struct {
 
 func (x *ProposeMetaResponse) Reset() {
 	*x = ProposeMetaResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -944,7 +1008,7 @@ func (x *ProposeMetaResponse) String() string {
 func (*ProposeMetaResponse) ProtoMessage() {}
 
 func (x *ProposeMetaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[11]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -957,7 +1021,7 @@ func (x *ProposeMetaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProposeMetaResponse.ProtoReflect.Descriptor instead.
 func (*ProposeMetaResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{11}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ProposeMetaResponse) GetLogIndex() uint64 {
@@ -983,7 +1047,7 @@ type ReadIndexRequest struct {
 
 func (x *ReadIndexRequest) Reset() {
 	*x = ReadIndexRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -995,7 +1059,7 @@ func (x *ReadIndexRequest) String() string {
 func (*ReadIndexRequest) ProtoMessage() {}
 
 func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[12]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1008,7 +1072,7 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{12}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{13}
 }
 
 // ReadIndexResponse is an index of the meta group's log.
@@ -1023,7 +1087,7 @@ type ReadIndexResponse struct {
 
 func (x *ReadIndexResponse) Reset() {
 	*x = ReadIndexResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1099,7 @@ func (x *ReadIndexResponse) String() string {
 func (*ReadIndexResponse) ProtoMessage() {}
 
 func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[13]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1112,7 @@ func (x *ReadIndexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadIndexResponse.ProtoReflect.Descriptor instead.
 func (*ReadIndexResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{13}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReadIndexResponse) GetIndex() uint64 {
@@ -1075,7 +1139,7 @@ type GrantRequest struct {
 
 func (x *GrantRequest) Reset() {
 	*x = GrantRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1087,7 +1151,7 @@ func (x *GrantRequest) String() string {
 func (*GrantRequest) ProtoMessage() {}
 
 func (x *GrantRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[14]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1100,7 +1164,7 @@ func (x *GrantRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GrantRequest.ProtoReflect.Descriptor instead.
 func (*GrantRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{14}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GrantRequest) GetCount() uint32 {
@@ -1123,7 +1187,7 @@ type GrantResponse struct {
 
 func (x *GrantResponse) Reset() {
 	*x = GrantResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1135,7 +1199,7 @@ func (x *GrantResponse) String() string {
 func (*GrantResponse) ProtoMessage() {}
 
 func (x *GrantResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[15]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1148,7 +1212,7 @@ func (x *GrantResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GrantResponse.ProtoReflect.Descriptor instead.
 func (*GrantResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{15}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *GrantResponse) GetFirst() uint64 {
@@ -1185,7 +1249,7 @@ type ClosedTimestamp struct {
 
 func (x *ClosedTimestamp) Reset() {
 	*x = ClosedTimestamp{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +1261,7 @@ func (x *ClosedTimestamp) String() string {
 func (*ClosedTimestamp) ProtoMessage() {}
 
 func (x *ClosedTimestamp) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[16]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +1274,7 @@ func (x *ClosedTimestamp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClosedTimestamp.ProtoReflect.Descriptor instead.
 func (*ClosedTimestamp) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{16}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ClosedTimestamp) GetShardId() uint64 {
@@ -1257,7 +1321,7 @@ type PublishRequest struct {
 
 func (x *PublishRequest) Reset() {
 	*x = PublishRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1269,7 +1333,7 @@ func (x *PublishRequest) String() string {
 func (*PublishRequest) ProtoMessage() {}
 
 func (x *PublishRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[17]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1282,7 +1346,7 @@ func (x *PublishRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishRequest.ProtoReflect.Descriptor instead.
 func (*PublishRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{17}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PublishRequest) GetClosed() []*ClosedTimestamp {
@@ -1322,7 +1386,7 @@ type PublishResponse struct {
 
 func (x *PublishResponse) Reset() {
 	*x = PublishResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1334,7 +1398,7 @@ func (x *PublishResponse) String() string {
 func (*PublishResponse) ProtoMessage() {}
 
 func (x *PublishResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[18]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1347,7 +1411,7 @@ func (x *PublishResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishResponse.ProtoReflect.Descriptor instead.
 func (*PublishResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{18}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{19}
 }
 
 // AwaitClosedRequest names what is to be shown.
@@ -1360,7 +1424,7 @@ type AwaitClosedRequest struct {
 
 func (x *AwaitClosedRequest) Reset() {
 	*x = AwaitClosedRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1372,7 +1436,7 @@ func (x *AwaitClosedRequest) String() string {
 func (*AwaitClosedRequest) ProtoMessage() {}
 
 func (x *AwaitClosedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[19]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1385,7 +1449,7 @@ func (x *AwaitClosedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitClosedRequest.ProtoReflect.Descriptor instead.
 func (*AwaitClosedRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{19}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AwaitClosedRequest) GetToken() uint64 {
@@ -1404,7 +1468,7 @@ type AwaitClosedResponse struct {
 
 func (x *AwaitClosedResponse) Reset() {
 	*x = AwaitClosedResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1416,7 +1480,7 @@ func (x *AwaitClosedResponse) String() string {
 func (*AwaitClosedResponse) ProtoMessage() {}
 
 func (x *AwaitClosedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[20]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1429,7 +1493,7 @@ func (x *AwaitClosedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AwaitClosedResponse.ProtoReflect.Descriptor instead.
 func (*AwaitClosedResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{20}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{21}
 }
 
 // TransactRequest is a step of a transaction in one shard.
@@ -1447,7 +1511,7 @@ type TransactRequest struct {
 
 func (x *TransactRequest) Reset() {
 	*x = TransactRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1459,7 +1523,7 @@ func (x *TransactRequest) String() string {
 func (*TransactRequest) ProtoMessage() {}
 
 func (x *TransactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[21]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1472,7 +1536,7 @@ func (x *TransactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactRequest.ProtoReflect.Descriptor instead.
 func (*TransactRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{21}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TransactRequest) GetShardId() uint64 {
@@ -1525,7 +1589,7 @@ type TransactResponse struct {
 
 func (x *TransactResponse) Reset() {
 	*x = TransactResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +1601,7 @@ func (x *TransactResponse) String() string {
 func (*TransactResponse) ProtoMessage() {}
 
 func (x *TransactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[22]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1614,7 @@ func (x *TransactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactResponse.ProtoReflect.Descriptor instead.
 func (*TransactResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{22}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TransactResponse) GetRecord() []byte {
@@ -1587,7 +1651,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1599,7 +1663,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[23]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1612,7 +1676,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{23}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Refusal) GetKind() string {
@@ -1654,7 +1718,7 @@ type ReplicaStatusRequest struct {
 
 func (x *ReplicaStatusRequest) Reset() {
 	*x = ReplicaStatusRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1666,7 +1730,7 @@ func (x *ReplicaStatusRequest) String() string {
 func (*ReplicaStatusRequest) ProtoMessage() {}
 
 func (x *ReplicaStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[24]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1679,7 +1743,7 @@ func (x *ReplicaStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaStatusRequest.ProtoReflect.Descriptor instead.
 func (*ReplicaStatusRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{24}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReplicaStatusRequest) GetDigests() bool {
@@ -1709,7 +1773,7 @@ type ReplicaState struct {
 
 func (x *ReplicaState) Reset() {
 	*x = ReplicaState{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1721,7 +1785,7 @@ func (x *ReplicaState) String() string {
 func (*ReplicaState) ProtoMessage() {}
 
 func (x *ReplicaState) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[25]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1734,7 +1798,7 @@ func (x *ReplicaState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaState.ProtoReflect.Descriptor instead.
 func (*ReplicaState) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{25}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ReplicaState) GetShardId() uint64 {
@@ -1833,7 +1897,7 @@ type ReplicaStatusResponse struct {
 
 func (x *ReplicaStatusResponse) Reset() {
 	*x = ReplicaStatusResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1845,7 +1909,7 @@ func (x *ReplicaStatusResponse) String() string {
 func (*ReplicaStatusResponse) ProtoMessage() {}
 
 func (x *ReplicaStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[26]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1858,7 +1922,7 @@ func (x *ReplicaStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicaStatusResponse.ProtoReflect.Descriptor instead.
 func (*ReplicaStatusResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{26}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ReplicaStatusResponse) GetReplicas() []*ReplicaState {
@@ -1922,7 +1986,7 @@ type PledgeRequest struct {
 
 func (x *PledgeRequest) Reset() {
 	*x = PledgeRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1934,7 +1998,7 @@ func (x *PledgeRequest) String() string {
 func (*PledgeRequest) ProtoMessage() {}
 
 func (x *PledgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[27]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1947,7 +2011,7 @@ func (x *PledgeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PledgeRequest.ProtoReflect.Descriptor instead.
 func (*PledgeRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{27}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PledgeRequest) GetClusterId() string {
@@ -1982,7 +2046,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2058,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[28]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2071,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{28}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Member) GetNodeId() string {
@@ -2033,7 +2097,7 @@ type PledgeResponse struct {
 
 func (x *PledgeResponse) Reset() {
 	*x = PledgeResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2045,7 +2109,7 @@ func (x *PledgeResponse) String() string {
 func (*PledgeResponse) ProtoMessage() {}
 
 func (x *PledgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[29]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2058,7 +2122,7 @@ func (x *PledgeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PledgeResponse.ProtoReflect.Descriptor instead.
 func (*PledgeResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{29}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{30}
 }
 
 // FoundRequest tells that all members have pledged.
@@ -2071,7 +2135,7 @@ type FoundRequest struct {
 
 func (x *FoundRequest) Reset() {
 	*x = FoundRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2083,7 +2147,7 @@ func (x *FoundRequest) String() string {
 func (*FoundRequest) ProtoMessage() {}
 
 func (x *FoundRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[30]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2096,7 +2160,7 @@ func (x *FoundRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundRequest.ProtoReflect.Descriptor instead.
 func (*FoundRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{30}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FoundRequest) GetClusterId() string {
@@ -2115,7 +2179,7 @@ type FoundResponse struct {
 
 func (x *FoundResponse) Reset() {
 	*x = FoundResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2127,7 +2191,7 @@ func (x *FoundResponse) String() string {
 func (*FoundResponse) ProtoMessage() {}
 
 func (x *FoundResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[31]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2140,7 +2204,7 @@ func (x *FoundResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundResponse.ProtoReflect.Descriptor instead.
 func (*FoundResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{31}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{32}
 }
 
 // TransferLeaderRequest asks the leader of a group to hand over.
@@ -2156,7 +2220,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2168,7 +2232,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[32]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2181,7 +2245,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{32}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TransferLeaderRequest) GetGroupId() uint64 {
@@ -2208,7 +2272,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2220,7 +2284,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[33]
+	mi := &file_codegraph_peer_v1_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2233,7 +2297,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{33}
+	return file_codegraph_peer_v1_peer_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TransferLeaderResponse) GetNodeId() string {
@@ -2247,14 +2311,18 @@ var File_codegraph_peer_v1_peer_proto protoreflect.FileDescriptor
 
 const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\n" +
-	"\x1ccodegraph/peer/v1/peer.proto\x12\x11codegraph.peer.v1\"\x7f\n" +
+	"\x1ccodegraph/peer/v1/peer.proto\x12\x11codegraph.peer.v1\"\xaf\x01\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x04R\x02at\x12\x1a\n" +
 	"\boutcomes\x18\x02 \x03(\x04R\boutcomes\x12\x1f\n" +
 	"\vmin_applied\x18\x03 \x01(\x04R\n" +
 	"minApplied\x12\x16\n" +
 	"\x06strong\x18\x04 \x01(\bR\x06strong\x12\x12\n" +
-	"\x04term\x18\x05 \x01(\x04R\x04term\"\xda\x02\n" +
+	"\x04term\x18\x05 \x01(\x04R\x04term\x12.\n" +
+	"\x05scope\x18\n" +
+	" \x01(\v2\x18.codegraph.peer.v1.ScopeR\x05scope\"\"\n" +
+	"\x05Scope\x12\x19\n" +
+	"\brepo_ids\x18\x01 \x03(\x04R\arepoIds\"\xda\x02\n" +
 	"\vReadRequest\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12+\n" +
@@ -2271,11 +2339,12 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\x03doc\x18\x02 \x01(\bR\x03doc\".\n" +
 	"\x06Expand\x12\x10\n" +
 	"\x03ids\x18\x01 \x01(\fR\x03ids\x12\x12\n" +
-	"\x04spec\x18\x02 \x01(\fR\x04spec\"O\n" +
+	"\x04spec\x18\x02 \x01(\fR\x04spec\"j\n" +
 	"\x06Owners\x12\x17\n" +
 	"\arepo_id\x18\x01 \x01(\x04R\x06repoId\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x14\n" +
-	"\x05limit\x18\x03 \x01(\rR\x05limit\"\x89\x01\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x19\n" +
+	"\bids_only\x18\x04 \x01(\bR\aidsOnly\"\x89\x01\n" +
 	"\fReadResponse\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\x04R\x05count\x12\x16\n" +
@@ -2424,88 +2493,90 @@ func file_codegraph_peer_v1_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_codegraph_peer_v1_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_codegraph_peer_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_codegraph_peer_v1_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_codegraph_peer_v1_peer_proto_goTypes = []any{
 	(ShardCommand)(0),              // 0: codegraph.peer.v1.ShardCommand
 	(TransactionStep)(0),           // 1: codegraph.peer.v1.TransactionStep
 	(*View)(nil),                   // 2: codegraph.peer.v1.View
-	(*ReadRequest)(nil),            // 3: codegraph.peer.v1.ReadRequest
-	(*Lookup)(nil),                 // 4: codegraph.peer.v1.Lookup
-	(*Expand)(nil),                 // 5: codegraph.peer.v1.Expand
-	(*Owners)(nil),                 // 6: codegraph.peer.v1.Owners
-	(*ReadResponse)(nil),           // 7: codegraph.peer.v1.ReadResponse
-	(*RunFragmentRequest)(nil),     // 8: codegraph.peer.v1.RunFragmentRequest
-	(*RunFragmentResponse)(nil),    // 9: codegraph.peer.v1.RunFragmentResponse
-	(*WriteShardRequest)(nil),      // 10: codegraph.peer.v1.WriteShardRequest
-	(*WriteShardResponse)(nil),     // 11: codegraph.peer.v1.WriteShardResponse
-	(*ProposeMetaRequest)(nil),     // 12: codegraph.peer.v1.ProposeMetaRequest
-	(*ProposeMetaResponse)(nil),    // 13: codegraph.peer.v1.ProposeMetaResponse
-	(*ReadIndexRequest)(nil),       // 14: codegraph.peer.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),      // 15: codegraph.peer.v1.ReadIndexResponse
-	(*GrantRequest)(nil),           // 16: codegraph.peer.v1.GrantRequest
-	(*GrantResponse)(nil),          // 17: codegraph.peer.v1.GrantResponse
-	(*ClosedTimestamp)(nil),        // 18: codegraph.peer.v1.ClosedTimestamp
-	(*PublishRequest)(nil),         // 19: codegraph.peer.v1.PublishRequest
-	(*PublishResponse)(nil),        // 20: codegraph.peer.v1.PublishResponse
-	(*AwaitClosedRequest)(nil),     // 21: codegraph.peer.v1.AwaitClosedRequest
-	(*AwaitClosedResponse)(nil),    // 22: codegraph.peer.v1.AwaitClosedResponse
-	(*TransactRequest)(nil),        // 23: codegraph.peer.v1.TransactRequest
-	(*TransactResponse)(nil),       // 24: codegraph.peer.v1.TransactResponse
-	(*Refusal)(nil),                // 25: codegraph.peer.v1.Refusal
-	(*ReplicaStatusRequest)(nil),   // 26: codegraph.peer.v1.ReplicaStatusRequest
-	(*ReplicaState)(nil),           // 27: codegraph.peer.v1.ReplicaState
-	(*ReplicaStatusResponse)(nil),  // 28: codegraph.peer.v1.ReplicaStatusResponse
-	(*PledgeRequest)(nil),          // 29: codegraph.peer.v1.PledgeRequest
-	(*Member)(nil),                 // 30: codegraph.peer.v1.Member
-	(*PledgeResponse)(nil),         // 31: codegraph.peer.v1.PledgeResponse
-	(*FoundRequest)(nil),           // 32: codegraph.peer.v1.FoundRequest
-	(*FoundResponse)(nil),          // 33: codegraph.peer.v1.FoundResponse
-	(*TransferLeaderRequest)(nil),  // 34: codegraph.peer.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil), // 35: codegraph.peer.v1.TransferLeaderResponse
+	(*Scope)(nil),                  // 3: codegraph.peer.v1.Scope
+	(*ReadRequest)(nil),            // 4: codegraph.peer.v1.ReadRequest
+	(*Lookup)(nil),                 // 5: codegraph.peer.v1.Lookup
+	(*Expand)(nil),                 // 6: codegraph.peer.v1.Expand
+	(*Owners)(nil),                 // 7: codegraph.peer.v1.Owners
+	(*ReadResponse)(nil),           // 8: codegraph.peer.v1.ReadResponse
+	(*RunFragmentRequest)(nil),     // 9: codegraph.peer.v1.RunFragmentRequest
+	(*RunFragmentResponse)(nil),    // 10: codegraph.peer.v1.RunFragmentResponse
+	(*WriteShardRequest)(nil),      // 11: codegraph.peer.v1.WriteShardRequest
+	(*WriteShardResponse)(nil),     // 12: codegraph.peer.v1.WriteShardResponse
+	(*ProposeMetaRequest)(nil),     // 13: codegraph.peer.v1.ProposeMetaRequest
+	(*ProposeMetaResponse)(nil),    // 14: codegraph.peer.v1.ProposeMetaResponse
+	(*ReadIndexRequest)(nil),       // 15: codegraph.peer.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),      // 16: codegraph.peer.v1.ReadIndexResponse
+	(*GrantRequest)(nil),           // 17: codegraph.peer.v1.GrantRequest
+	(*GrantResponse)(nil),          // 18: codegraph.peer.v1.GrantResponse
+	(*ClosedTimestamp)(nil),        // 19: codegraph.peer.v1.ClosedTimestamp
+	(*PublishRequest)(nil),         // 20: codegraph.peer.v1.PublishRequest
+	(*PublishResponse)(nil),        // 21: codegraph.peer.v1.PublishResponse
+	(*AwaitClosedRequest)(nil),     // 22: codegraph.peer.v1.AwaitClosedRequest
+	(*AwaitClosedResponse)(nil),    // 23: codegraph.peer.v1.AwaitClosedResponse
+	(*TransactRequest)(nil),        // 24: codegraph.peer.v1.TransactRequest
+	(*TransactResponse)(nil),       // 25: codegraph.peer.v1.TransactResponse
+	(*Refusal)(nil),                // 26: codegraph.peer.v1.Refusal
+	(*ReplicaStatusRequest)(nil),   // 27: codegraph.peer.v1.ReplicaStatusRequest
+	(*ReplicaState)(nil),           // 28: codegraph.peer.v1.ReplicaState
+	(*ReplicaStatusResponse)(nil),  // 29: codegraph.peer.v1.ReplicaStatusResponse
+	(*PledgeRequest)(nil),          // 30: codegraph.peer.v1.PledgeRequest
+	(*Member)(nil),                 // 31: codegraph.peer.v1.Member
+	(*PledgeResponse)(nil),         // 32: codegraph.peer.v1.PledgeResponse
+	(*FoundRequest)(nil),           // 33: codegraph.peer.v1.FoundRequest
+	(*FoundResponse)(nil),          // 34: codegraph.peer.v1.FoundResponse
+	(*TransferLeaderRequest)(nil),  // 35: codegraph.peer.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil), // 36: codegraph.peer.v1.TransferLeaderResponse
 }
 var file_codegraph_peer_v1_peer_proto_depIdxs = []int32{
-	2,  // 0: codegraph.peer.v1.ReadRequest.view:type_name -> codegraph.peer.v1.View
-	4,  // 1: codegraph.peer.v1.ReadRequest.lookup:type_name -> codegraph.peer.v1.Lookup
-	5,  // 2: codegraph.peer.v1.ReadRequest.expand:type_name -> codegraph.peer.v1.Expand
-	6,  // 3: codegraph.peer.v1.ReadRequest.owners:type_name -> codegraph.peer.v1.Owners
-	3,  // 4: codegraph.peer.v1.RunFragmentRequest.read:type_name -> codegraph.peer.v1.ReadRequest
-	0,  // 5: codegraph.peer.v1.WriteShardRequest.command:type_name -> codegraph.peer.v1.ShardCommand
-	18, // 6: codegraph.peer.v1.PublishRequest.closed:type_name -> codegraph.peer.v1.ClosedTimestamp
-	1,  // 7: codegraph.peer.v1.TransactRequest.step:type_name -> codegraph.peer.v1.TransactionStep
-	25, // 8: codegraph.peer.v1.TransactResponse.refusal:type_name -> codegraph.peer.v1.Refusal
-	27, // 9: codegraph.peer.v1.ReplicaStatusResponse.replicas:type_name -> codegraph.peer.v1.ReplicaState
-	30, // 10: codegraph.peer.v1.PledgeRequest.members:type_name -> codegraph.peer.v1.Member
-	3,  // 11: codegraph.peer.v1.PeerService.Read:input_type -> codegraph.peer.v1.ReadRequest
-	8,  // 12: codegraph.peer.v1.PeerService.RunFragment:input_type -> codegraph.peer.v1.RunFragmentRequest
-	10, // 13: codegraph.peer.v1.PeerService.WriteShard:input_type -> codegraph.peer.v1.WriteShardRequest
-	12, // 14: codegraph.peer.v1.PeerService.ProposeMeta:input_type -> codegraph.peer.v1.ProposeMetaRequest
-	14, // 15: codegraph.peer.v1.PeerService.ReadIndex:input_type -> codegraph.peer.v1.ReadIndexRequest
-	16, // 16: codegraph.peer.v1.PeerService.Grant:input_type -> codegraph.peer.v1.GrantRequest
-	19, // 17: codegraph.peer.v1.PeerService.Publish:input_type -> codegraph.peer.v1.PublishRequest
-	21, // 18: codegraph.peer.v1.PeerService.AwaitClosed:input_type -> codegraph.peer.v1.AwaitClosedRequest
-	23, // 19: codegraph.peer.v1.PeerService.Transact:input_type -> codegraph.peer.v1.TransactRequest
-	34, // 20: codegraph.peer.v1.PeerService.TransferLeader:input_type -> codegraph.peer.v1.TransferLeaderRequest
-	26, // 21: codegraph.peer.v1.PeerService.ReplicaStatus:input_type -> codegraph.peer.v1.ReplicaStatusRequest
-	29, // 22: codegraph.peer.v1.PeerService.Pledge:input_type -> codegraph.peer.v1.PledgeRequest
-	32, // 23: codegraph.peer.v1.PeerService.Found:input_type -> codegraph.peer.v1.FoundRequest
-	7,  // 24: codegraph.peer.v1.PeerService.Read:output_type -> codegraph.peer.v1.ReadResponse
-	9,  // 25: codegraph.peer.v1.PeerService.RunFragment:output_type -> codegraph.peer.v1.RunFragmentResponse
-	11, // 26: codegraph.peer.v1.PeerService.WriteShard:output_type -> codegraph.peer.v1.WriteShardResponse
-	13, // 27: codegraph.peer.v1.PeerService.ProposeMeta:output_type -> codegraph.peer.v1.ProposeMetaResponse
-	15, // 28: codegraph.peer.v1.PeerService.ReadIndex:output_type -> codegraph.peer.v1.ReadIndexResponse
-	17, // 29: codegraph.peer.v1.PeerService.Grant:output_type -> codegraph.peer.v1.GrantResponse
-	20, // 30: codegraph.peer.v1.PeerService.Publish:output_type -> codegraph.peer.v1.PublishResponse
-	22, // 31: codegraph.peer.v1.PeerService.AwaitClosed:output_type -> codegraph.peer.v1.AwaitClosedResponse
-	24, // 32: codegraph.peer.v1.PeerService.Transact:output_type -> codegraph.peer.v1.TransactResponse
-	35, // 33: codegraph.peer.v1.PeerService.TransferLeader:output_type -> codegraph.peer.v1.TransferLeaderResponse
-	28, // 34: codegraph.peer.v1.PeerService.ReplicaStatus:output_type -> codegraph.peer.v1.ReplicaStatusResponse
-	31, // 35: codegraph.peer.v1.PeerService.Pledge:output_type -> codegraph.peer.v1.PledgeResponse
-	33, // 36: codegraph.peer.v1.PeerService.Found:output_type -> codegraph.peer.v1.FoundResponse
-	24, // [24:37] is the sub-list for method output_type
-	11, // [11:24] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	3,  // 0: codegraph.peer.v1.View.scope:type_name -> codegraph.peer.v1.Scope
+	2,  // 1: codegraph.peer.v1.ReadRequest.view:type_name -> codegraph.peer.v1.View
+	5,  // 2: codegraph.peer.v1.ReadRequest.lookup:type_name -> codegraph.peer.v1.Lookup
+	6,  // 3: codegraph.peer.v1.ReadRequest.expand:type_name -> codegraph.peer.v1.Expand
+	7,  // 4: codegraph.peer.v1.ReadRequest.owners:type_name -> codegraph.peer.v1.Owners
+	4,  // 5: codegraph.peer.v1.RunFragmentRequest.read:type_name -> codegraph.peer.v1.ReadRequest
+	0,  // 6: codegraph.peer.v1.WriteShardRequest.command:type_name -> codegraph.peer.v1.ShardCommand
+	19, // 7: codegraph.peer.v1.PublishRequest.closed:type_name -> codegraph.peer.v1.ClosedTimestamp
+	1,  // 8: codegraph.peer.v1.TransactRequest.step:type_name -> codegraph.peer.v1.TransactionStep
+	26, // 9: codegraph.peer.v1.TransactResponse.refusal:type_name -> codegraph.peer.v1.Refusal
+	28, // 10: codegraph.peer.v1.ReplicaStatusResponse.replicas:type_name -> codegraph.peer.v1.ReplicaState
+	31, // 11: codegraph.peer.v1.PledgeRequest.members:type_name -> codegraph.peer.v1.Member
+	4,  // 12: codegraph.peer.v1.PeerService.Read:input_type -> codegraph.peer.v1.ReadRequest
+	9,  // 13: codegraph.peer.v1.PeerService.RunFragment:input_type -> codegraph.peer.v1.RunFragmentRequest
+	11, // 14: codegraph.peer.v1.PeerService.WriteShard:input_type -> codegraph.peer.v1.WriteShardRequest
+	13, // 15: codegraph.peer.v1.PeerService.ProposeMeta:input_type -> codegraph.peer.v1.ProposeMetaRequest
+	15, // 16: codegraph.peer.v1.PeerService.ReadIndex:input_type -> codegraph.peer.v1.ReadIndexRequest
+	17, // 17: codegraph.peer.v1.PeerService.Grant:input_type -> codegraph.peer.v1.GrantRequest
+	20, // 18: codegraph.peer.v1.PeerService.Publish:input_type -> codegraph.peer.v1.PublishRequest
+	22, // 19: codegraph.peer.v1.PeerService.AwaitClosed:input_type -> codegraph.peer.v1.AwaitClosedRequest
+	24, // 20: codegraph.peer.v1.PeerService.Transact:input_type -> codegraph.peer.v1.TransactRequest
+	35, // 21: codegraph.peer.v1.PeerService.TransferLeader:input_type -> codegraph.peer.v1.TransferLeaderRequest
+	27, // 22: codegraph.peer.v1.PeerService.ReplicaStatus:input_type -> codegraph.peer.v1.ReplicaStatusRequest
+	30, // 23: codegraph.peer.v1.PeerService.Pledge:input_type -> codegraph.peer.v1.PledgeRequest
+	33, // 24: codegraph.peer.v1.PeerService.Found:input_type -> codegraph.peer.v1.FoundRequest
+	8,  // 25: codegraph.peer.v1.PeerService.Read:output_type -> codegraph.peer.v1.ReadResponse
+	10, // 26: codegraph.peer.v1.PeerService.RunFragment:output_type -> codegraph.peer.v1.RunFragmentResponse
+	12, // 27: codegraph.peer.v1.PeerService.WriteShard:output_type -> codegraph.peer.v1.WriteShardResponse
+	14, // 28: codegraph.peer.v1.PeerService.ProposeMeta:output_type -> codegraph.peer.v1.ProposeMetaResponse
+	16, // 29: codegraph.peer.v1.PeerService.ReadIndex:output_type -> codegraph.peer.v1.ReadIndexResponse
+	18, // 30: codegraph.peer.v1.PeerService.Grant:output_type -> codegraph.peer.v1.GrantResponse
+	21, // 31: codegraph.peer.v1.PeerService.Publish:output_type -> codegraph.peer.v1.PublishResponse
+	23, // 32: codegraph.peer.v1.PeerService.AwaitClosed:output_type -> codegraph.peer.v1.AwaitClosedResponse
+	25, // 33: codegraph.peer.v1.PeerService.Transact:output_type -> codegraph.peer.v1.TransactResponse
+	36, // 34: codegraph.peer.v1.PeerService.TransferLeader:output_type -> codegraph.peer.v1.TransferLeaderResponse
+	29, // 35: codegraph.peer.v1.PeerService.ReplicaStatus:output_type -> codegraph.peer.v1.ReplicaStatusResponse
+	32, // 36: codegraph.peer.v1.PeerService.Pledge:output_type -> codegraph.peer.v1.PledgeResponse
+	34, // 37: codegraph.peer.v1.PeerService.Found:output_type -> codegraph.peer.v1.FoundResponse
+	25, // [25:38] is the sub-list for method output_type
+	12, // [12:25] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_peer_v1_peer_proto_init() }
@@ -2513,7 +2584,7 @@ func file_codegraph_peer_v1_peer_proto_init() {
 	if File_codegraph_peer_v1_peer_proto != nil {
 		return
 	}
-	file_codegraph_peer_v1_peer_proto_msgTypes[1].OneofWrappers = []any{
+	file_codegraph_peer_v1_peer_proto_msgTypes[2].OneofWrappers = []any{
 		(*ReadRequest_Lookup)(nil),
 		(*ReadRequest_Scan)(nil),
 		(*ReadRequest_Expand)(nil),
@@ -2527,7 +2598,7 @@ func file_codegraph_peer_v1_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_peer_v1_peer_proto_rawDesc), len(file_codegraph_peer_v1_peer_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

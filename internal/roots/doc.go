@@ -1,0 +1,2 @@
+// Package roots confines paths to configured directories.
+package roots

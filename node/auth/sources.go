@@ -1,0 +1,46 @@
+package auth
+
+import (
+	"net"
+	"path/filepath"
+	"strings"
+
+	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/roots"
+)
+
+// checkAddJob lets a writer sync its repositories, and only an admin say where they come from.
+func checkAddJob(c *Call, req any) error {
+	r := req.(*adminv1.AddJobRequest)
+	switch {
+	case r.GetSource() == nil:
+		return c.caller.requireWrite(r.GetRepo())
+	case !c.caller.IsAdmin():
+		return c.caller.forbid("the admin role to add a source")
+	case r.GetSource().GetUrl() == "/" && strings.HasPrefix(r.GetSource().GetHost(), "("):
+		return c.checkSourcePaths(r.GetSource().GetCredentialsFile()) // the lock of `cgctl upgrade`
+	}
+	return c.checkSourcePaths(r.GetSource().GetUrl(), r.GetSource().GetCredentialsFile())
+}
+
+// checkSourcePaths confines the server paths that a source names to the source roots. Without
+// roots, only a client on the loopback interface may name paths.
+func (c *Call) checkSourcePaths(paths ...string) error {
+	allowed := c.guard.SourceRoots
+	if len(allowed) == 0 && net.ParseIP(address(c.ctx)).IsLoopback() {
+		return nil
+	}
+	for _, path := range paths {
+		if filepath.IsAbs(path) && !roots.Contain(allowed, path) {
+			return graph.Errorf(op, graph.KindForbidden, "workers may not read the path %.200q", path).
+				WithRemedy("list a directory above it in --source-roots on the nodes, or run " +
+					"`cgctl ingest` where the files are")
+		}
+	}
+	return nil
+}
+
+func checkForgetSource(c *Call, req any) error {
+	return c.caller.requireWrite(req.(*adminv1.ForgetSourceRequest).GetRepo())
+}
