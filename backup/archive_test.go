@@ -43,7 +43,7 @@ func upload(t testing.TB, a *Archive, at graph.Timestamp, value string) *Manifes
 	}}
 	must(t, w.Add(t.Context(), []byte("key"), []byte(value)))
 	must(t, w.Flush(t.Context()))
-	catalog, _, err := a.PutBlock(t.Context(), []byte("{}"))
+	catalog, err := a.PutCatalog(t.Context(), []byte("{}"))
 	must(t, err)
 	return &Manifest{ID: NewID(time.Unix(int64(at), 0)), ClusterID: "c", Catalog: catalog,
 		Layers: []Layer{{At: at, Parts: []Part{part}}}}
@@ -71,7 +71,7 @@ func TestDamageIsRefusedByName(t *testing.T) {
 		m := upload(t, a, 2, "confidential")
 		must(t, a.Commit(ctx, m))
 		other, _ := a.Key.seal([]byte("x"), a.Key.digest([]byte("x")))
-		for _, name := range []string{m.Blocks()[1].name(), m.Catalog.name(), "manifests/" + m.ID} {
+		for _, name := range []string{m.Blocks()[1].name(), m.Catalog[0].name(), "manifests/" + m.ID} {
 			file := filepath.Join(dir, name)
 			good, err := os.ReadFile(file)
 			must(t, err)
@@ -89,18 +89,28 @@ func TestDamageIsRefusedByName(t *testing.T) {
 			wantError(t, verify(ctx, a, m.ID), filepath.Base(name))
 			must(t, os.WriteFile(file, good, 0o600))
 		}
-		must(t, os.Truncate(filepath.Join(dir, m.Catalog.name()), 1))
+		must(t, os.Truncate(filepath.Join(dir, m.Catalog[0].name()), 1))
 		upload(t, a, 4, "a new backup replaces a damaged block")
 		must(t, verify(ctx, a, m.ID))
 		wantError(t, verify(ctx, openIn(t, dir, "2"), m.ID), "written with "+a.Key.ID())
 
-		m.Catalog.Digest = "../../outside"
+		m.Catalog[0].Digest = "../../outside"
 		content, _ := json.Marshal(m)
 		forged, _ := a.Key.seal(content, a.Key.digest(content))
 		must(t, a.Store.Put(ctx, "manifests/"+m.ID, forged))
 		wantError(t, verify(ctx, a, m.ID), `"../../outside" is not the name of a block`)
 		_, err := a.Collect(ctx, false)
 		wantError(t, err, m.ID)
+	}
+}
+
+func TestLargeCatalog(t *testing.T) {
+	a, want := openIn(t, t.TempDir(), ""), bytes.Repeat([]byte("abc"), fullBlock)
+	blocks, err := a.PutCatalog(t.Context(), want)
+	must(t, err)
+	got, err := a.GetCatalog(t.Context(), &Manifest{Catalog: blocks})
+	if err != nil || len(blocks) != 3 || !bytes.Equal(got, want) {
+		t.Errorf("%d bytes in %d blocks, %v", len(got), len(blocks), err)
 	}
 }
 

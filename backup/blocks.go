@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -48,6 +49,30 @@ func (a *Archive) GetBlock(ctx context.Context, b Block) ([]byte, error) {
 		return nil, damaged(b.name())
 	}
 	return content, err
+}
+
+// PutCatalog stores an encoded catalog of any size.
+func (a *Archive) PutCatalog(ctx context.Context, catalog []byte) (blocks []Block, _ error) {
+	for piece := range slices.Chunk(catalog, fullBlock) {
+		b, _, err := a.PutBlock(ctx, piece)
+		if err != nil {
+			return nil, err
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks, nil
+}
+
+// GetCatalog returns the verified catalog of a backup.
+func (a *Archive) GetCatalog(ctx context.Context, m *Manifest) (catalog []byte, _ error) {
+	for _, b := range m.Catalog {
+		piece, err := a.GetBlock(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		catalog = append(catalog, piece...)
+	}
+	return catalog, nil
 }
 
 // PartWriter stores sorted rows as blocks. The keys decide where a block ends, so a repeated upload
@@ -122,6 +147,6 @@ func (a *Archive) Verify(ctx context.Context, m *Manifest) error {
 			}
 		}
 	}
-	_, err := a.GetBlock(ctx, m.Catalog)
+	_, err := a.GetCatalog(ctx, m)
 	return err
 }

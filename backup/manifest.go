@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ type Manifest struct {
 	ClusterID    string       `json:"cluster_id"`
 	Scheduled    bool         `json:"scheduled,omitempty"`
 	Repositories []Repository `json:"repositories"`
-	Catalog      Block        `json:"catalog"`
+	Catalog      []Block      `json:"catalog"`
 	Layers       []Layer      `json:"layers"` // a full layer, then incremental ones
 
 	Digest string `json:"-"` // of the stored manifest
@@ -70,7 +71,7 @@ func (m *Manifest) At() graph.Timestamp { return m.Layers[len(m.Layers)-1].At }
 
 // Blocks lists every block that the backup needs.
 func (m *Manifest) Blocks() []Block {
-	out := []Block{m.Catalog}
+	out := slices.Clone(m.Catalog)
 	for _, l := range m.Layers {
 		out = append(out, l.Blocks()...)
 	}
@@ -102,8 +103,8 @@ func (m *Manifest) Extensible() bool {
 }
 
 func (m *Manifest) validate() error {
-	if len(m.Layers) == 0 {
-		return errors.New("it has no layers")
+	if len(m.Layers) == 0 || len(m.Catalog) == 0 {
+		return errors.New("it has no layers or no catalog")
 	}
 	var since graph.Timestamp
 	imports := map[graph.Timestamp]bool{}

@@ -1,10 +1,6 @@
 package cluster
 
-import (
-	"slices"
-
-	"github.com/codegraphdb/codegraph/graph"
-)
+import "github.com/codegraphdb/codegraph/graph"
 
 // StageRestore stores a piece of the catalog of the running restore. It must come before any row is
 // loaded: from then on the cluster serves nothing until this backup is restored completely.
@@ -31,7 +27,8 @@ func (c *StageRestore) apply(d *data) (any, error) {
 		return nil, conflict("the catalog has a gap before byte %d", c.Offset)
 	}
 	b.Loading = b.Running().BackupRequest
-	b.Staged = slices.Concat(b.Staged, c.Catalog[min(have, len(c.Catalog)):])
+	// No copy is needed: earlier states never look past their own length.
+	b.Staged = append(b.Staged, c.Catalog[min(have, len(c.Catalog)):]...)
 	return NoResult{}, nil
 }
 

@@ -13,7 +13,8 @@ func (v *View) Export(ctx context.Context, since graph.Timestamp,
 	yield func(key, value []byte) error) (map[graph.Timestamp]graph.Timestamp, error) {
 	if since != 0 && !v.Known.Readable(since) {
 		return nil, errorf("Export", graph.KindUnavailable,
-			"shard %d has garbage collected changes made since %s", v.s.opts.ID, since)
+			"shard %d has garbage collected changes made since %s", v.s.opts.ID, since).
+			WithReason(graph.ReasonTooOld)
 	}
 	commits, known := map[graph.Timestamp]graph.Timestamp{}, map[graph.Timestamp]graph.Timestamp{}
 	it := v.rows.it

@@ -38,11 +38,7 @@ func (r *archiveRun) verb(use, short string, args cobra.PositionalArgs,
 	run func(context.Context) error) *cobra.Command {
 	cmd := &cobra.Command{Use: use, Short: short, Args: args,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			location, err := locationOf("from", r.from)
-			if err != nil {
-				return err
-			}
-			if r.Archive, err = backup.Open(location, r.keyFile); err != nil {
+			if err := r.open(); err != nil {
 				return err
 			}
 			if r.id = cmp.Or(args...); r.flags.timeout == 0 {
@@ -56,6 +52,14 @@ func (r *archiveRun) verb(use, short string, args cobra.PositionalArgs,
 	cmd.Flags().StringVar(&r.from, "from", "", locationUsage)
 	cmd.Flags().StringVar(&r.keyFile, "key-file", "", "key that the backups are encrypted with")
 	return cmd
+}
+
+func (r *archiveRun) open() error {
+	location, err := locationOf("from", r.from)
+	if err == nil {
+		r.Archive, err = backup.Open(location, r.keyFile)
+	}
+	return err
 }
 
 // backupSummary is the output for one backup.
@@ -79,7 +83,7 @@ func summarize(m *backup.Manifest) backupSummary {
 		// Rounded up, so that `restore --as-of` with this time includes the backup.
 		Time: time.UnixMilli(m.At().UnixMilli() + 1000).UTC().Format(time.RFC3339)}
 	s.Bytes, s.Rows = backup.Sum(m.Blocks())
-	s.AddedBytes, _ = backup.Sum(append(m.Layers[len(m.Layers)-1].Blocks(), m.Catalog))
+	s.AddedBytes, _ = backup.Sum(append(m.Layers[len(m.Layers)-1].Blocks(), m.Catalog...))
 	return s
 }
 

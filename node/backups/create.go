@@ -62,6 +62,7 @@ func (t *task) write(ctx context.Context) error {
 	t.beginPhase(phase, len(c.views))
 	layer, err := t.uploadLayer(ctx, c, since)
 	if err != nil {
+		t.Full = t.Full || graph.ReasonOf(err) == graph.ReasonTooOld // for the next attempt
 		return err
 	}
 	m.Layers = append(m.Layers, layer)
@@ -126,21 +127,26 @@ func (t *task) baseLayers(ctx context.Context, c *cut) ([]backup.Layer, error) {
 	return base.Layers, nil
 }
 
-func (t *task) uploadCatalog(ctx context.Context, c *cut) (backup.Block, error) {
+func (t *task) uploadCatalog(ctx context.Context, c *cut) ([]backup.Block, error) {
 	if err := t.Sync(ctx); err != nil {
-		return backup.Block{}, err
+		return nil, err
 	}
 	now := t.state()
 	if running := now.Backups().Running(); running == nil || running.Request != t.Request {
-		return backup.Block{}, context.Canceled // the safepoint may have moved
+		return nil, context.Canceled // the safepoint may have moved
+	}
+	sameSlots := func(a, b cluster.Descriptor) bool { return a.ID == b.ID && a.Lo == b.Lo }
+	if !slices.EqualFunc(c.state.Map().Shards, now.Map().Shards, sameSlots) {
+		return nil, errMapChanged() // the parts may not have the slots that they claim
 	}
 	catalog, err := c.state.EncodeCatalog(c.view.At, now)
 	if err != nil {
-		return backup.Block{}, err
+		return nil, err
 	}
-	block, _, err := t.archive.PutBlock(ctx, catalog)
-	t.advance(0, block.Size)
-	return block, err
+	blocks, err := t.archive.PutCatalog(ctx, catalog)
+	size, _ := backup.Sum(blocks)
+	t.advance(0, size)
+	return blocks, err
 }
 
 // pinBase moves the location's pin. Without the pin, the next backup may have to be a full one.

@@ -73,7 +73,7 @@ func (t *task) readCatalog(ctx context.Context) (*backup.Manifest, []byte, error
 			"backup %s was cut at %s, ahead of this cluster's clock", m.ID,
 			time.UnixMilli(m.At().UnixMilli()).UTC().Format(time.RFC3339))
 	}
-	catalog, err := t.archive.GetBlock(ctx, m.Catalog)
+	catalog, err := t.archive.GetCatalog(ctx, m)
 	if err != nil {
 		return nil, nil, err
 	}
