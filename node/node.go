@@ -139,7 +139,7 @@ func (n *Node) open() (err error) {
 	if err := n.openStorage(); err != nil {
 		return err
 	}
-	n.peers = newPeers(n.dialCredentials(), n.resolve, n.opts.Host.Calls)
+	n.peers = newPeers(n.dialCredentials(), n.clusterID, n.resolve, n.opts.Host.Calls)
 	n.trans, err = transport.New(transport.Options{NodeID: n.id(), ClusterID: n.clusterID,
 		Resolve: n.resolve, Credentials: n.dialCredentials(), Logger: n.logger, Dial: n.opts.Host.Dial,
 		Calls: n.opts.Host.Calls, MaxClusterVersion: uint32(n.supportedVersion()),

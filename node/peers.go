@@ -19,6 +19,7 @@ type peers struct {
 	tls     credentials.TransportCredentials
 	resolve func(node string) (string, error)
 	calls   func(address func() (string, error)) []grpc.DialOption // nil: HTTP/2
+	cluster clusterCredential
 
 	mu    sync.Mutex
 	conns map[string]*peerConn // by node id; nil once it is closed
@@ -31,9 +32,11 @@ type peerConn struct {
 
 const maxMessage = 16 << 20
 
-func newPeers(t credentials.TransportCredentials, resolve func(string) (string, error),
+func newPeers(t credentials.TransportCredentials, cluster clusterCredential,
+	resolve func(string) (string, error),
 	calls func(func() (string, error)) []grpc.DialOption) *peers {
-	return &peers{tls: t, resolve: resolve, calls: calls, conns: map[string]*peerConn{}}
+	return &peers{tls: t, cluster: cluster, resolve: resolve, calls: calls,
+		conns: map[string]*peerConn{}}
 }
 
 // client returns a client of a node, by its current address.
@@ -73,10 +76,11 @@ func (p *peers) conn(node string) (*grpc.ClientConn, error) {
 
 // options are those of every connection.
 func (p *peers) options(addr string) []grpc.DialOption {
+	opts := []grpc.DialOption{grpc.WithPerRPCCredentials(p.cluster)}
 	if p.calls == nil {
-		return nil
+		return opts
 	}
-	return p.calls(func() (string, error) { return addr, nil })
+	return append(opts, p.calls(func() (string, error) { return addr, nil })...)
 }
 
 func dialPeer(addr string, t credentials.TransportCredentials, more ...grpc.DialOption) (

@@ -70,7 +70,8 @@ func (n *Node) serve() {
 	if n.opts.Secure() {
 		peer = append(peer, grpc.Creds(n.peerCredentials()))
 	}
-	n.servers.peer = n.opts.Host.Server(host.Interceptors{Unary: peerUnary}, peer...)
+	n.servers.peer = n.opts.Host.Server(
+		host.Interceptors{Unary: n.fencedUnary, Stream: n.fencedStream}, peer...)
 	peerv1.RegisterPeerServiceServer(n.servers.peer, &peerServer{node: n})
 	peerv1.RegisterReplicaServiceServer(n.servers.peer, &replicaServer{node: n})
 	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.servers.queries})
