@@ -118,7 +118,8 @@ func (a *app) command() *cobra.Command {
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
 		a.rebalanceCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(),
-		a.jobCommand(), a.upgradeCommand(), a.authCommand(), a.certsCommand(), a.devCommand())
+		a.offlineCommand(), a.jobCommand(), a.upgradeCommand(), a.authCommand(), a.certsCommand(),
+		a.devCommand())
 	root.AddCommand(a.versionCommand())
 	return root
 }

@@ -16,24 +16,31 @@ import (
 )
 
 // restoreToScratch restores a backup into a temporary node. The restore checks the rows.
-func (r *archiveRun) restoreToScratch(ctx context.Context, m *backup.Manifest) (err error) {
-	args := []string{"--workers=0", "--shards=4"}
-	if r.keyFile != "" {
-		key, err := filepath.Abs(r.keyFile)
-		if err != nil {
-			return err
-		}
-		args = append(args, "--backup-key-file="+key)
-	}
+func (r *archiveRun) restoreToScratch(ctx context.Context, m *backup.Manifest) error {
 	dir, err := os.MkdirTemp("", "codegraph-drill-*")
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	_, err = r.restoreToNode(ctx, m, dir, "drill", "--shards=4")
+	return errors.Join(err, os.RemoveAll(dir))
+}
+
+// restoreToNode restores a backup into a new one-node cluster below dir, stops the node and returns
+// its data directory.
+func (r *archiveRun) restoreToNode(ctx context.Context, m *backup.Manifest, dir, name string,
+	args ...string) (data string, err error) {
+	key := r.keyFile
+	if key != "" {
+		if key, err = filepath.Abs(key); err != nil {
+			return "", err
+		}
+	}
+	// Empty flags override the settings of a real node in the environment.
+	args = append(args, "--workers=0", "--backup-key-file="+key, "--backup-locations=")
 	scratch, err := localcluster.New(dir,
-		localcluster.Options{Nodes: 1, Name: "drill", TLS: true, Args: args})
+		localcluster.Options{Nodes: 1, Name: name, TLS: true, Args: args})
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer func() {
 		_, stopErr := scratch.Stop()
@@ -45,14 +52,14 @@ func (r *archiveRun) restoreToScratch(ctx context.Context, m *backup.Manifest) (
 		err = scratch.WaitReady(starting)
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
 	c, err := codegraph.Dial(ctx,
 		codegraph.Options{Addresses: scratch.Addresses(), TLSCA: scratch.CA()})
 	if err != nil {
-		return err
+		return "", err
 	}
-	return errors.Join(r.restoreAndCompare(ctx, c, m), c.Close())
+	return scratch.DataDir(0), errors.Join(r.restoreAndCompare(ctx, c, m), c.Close())
 }
 
 func (r *archiveRun) restoreAndCompare(ctx context.Context, c *codegraph.Client,

@@ -54,7 +54,7 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{Use: "codegraphd", Short: "Run a node of a codegraph cluster",
 		Example:      "  codegraphd dev",
 		SilenceUsage: true, SilenceErrors: true, Version: version}
-	root.AddCommand(c.startCommand(), c.devCommand(), versionCommand())
+	root.AddCommand(c.startCommand(), c.devCommand(), salvageCommand(), versionCommand())
 	return root
 }
 

@@ -130,6 +130,8 @@ const layers = `
 3 | graph cluster api/...                 < node/operators
 3 | graph api api/... backup backup/store cluster shard internal/rowblock node/reads node/views
     < node/backups
+3 | graph backup backup/store cluster raftlog shard node/datadir node/group node/metagroup
+    < node/recovery
 3 | graph cluster cluster/jobs api/... api node/operators internal/safetext < node/jobs
 3 | graph graph/document cluster cluster/access api/... node/jobs internal/roots internal/safetext
     < node/auth
@@ -168,9 +170,10 @@ const layers = `
 4 | codegraph graph api/... cluster raftlog node node/host node/settings node/datadir
     chaos/history chaos/check chaos/workload < chaos/sim
 4 | codegraph graph api api/... internal/testcluster internal/localcluster chaos/history
-    chaos/check chaos/report < chaos
+    chaos/check chaos/report backup < chaos
 
-5 | node node/settings graph internal/units internal/buildinfo < cmd/codegraphd
+5 | node node/settings node/recovery graph backup backup/store internal/units internal/buildinfo
+    < cmd/codegraphd
 5 | graph                                 < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
