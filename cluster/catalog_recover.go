@@ -36,7 +36,7 @@ type Rollback struct {
 	Safepoint    graph.Timestamp            // the highest of any shard
 	Readable     func(graph.Timestamp) bool // on every shard
 	Transactions bool
-	Newest       *Snapshot // supplies the git sources and the models
+	Newest       *Snapshot // supplies the git sources, the models and the access rights
 }
 
 // RollBack returns the state without the commits after to.At, for EncodeCatalog.
@@ -66,6 +66,7 @@ func (s *Snapshot) RollBack(to Rollback) (*Snapshot, error) {
 	d.time.LastCommit = min(d.time.LastCommit, to.At)
 	d.time.Transactions = d.time.Transactions || to.Transactions
 	d.jobs.Sources, d.embedding = to.Newest.d.jobs.Sources, to.Newest.d.embedding
+	d.access = to.Newest.d.access
 	return newSnapshot(d), d.restoring(graph.KindConflict)
 }
 

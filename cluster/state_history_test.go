@@ -150,8 +150,10 @@ func TestCommitAllocatesNothingPerRepository(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		return (after.TotalAlloc - before.TotalAlloc) / 100
 	}
-	if few, many := allocated(10), allocated(3000); many > few+few/4 {
-		t.Errorf("a commit allocates %d bytes with 10 repositories and %d with 3000", few, many)
+	few, many := allocated(10), allocated(3000)
+	t.Logf("a commit allocates %d bytes with 10 repositories and %d with 3000", few, many)
+	if many > few+few/4 {
+		t.Error("the cost grows with the number of repositories")
 	}
 }
 

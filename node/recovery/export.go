@@ -123,6 +123,10 @@ func (c *cut) report(state *cluster.Snapshot) (_ *backup.Recovery, err error) {
 	for _, im := range last.Imports() {
 		c.warn("an ingest of repository %q was under way and is dropped", im.RepoName)
 	}
+	if last.Access().Enabled {
+		c.warn("authentication is off in the new cluster: start its node with " +
+			"--auth-bootstrap-token-file, then run `cgctl auth enable`")
+	}
 	if c.hasTxns {
 		c.warn("a transaction that reached no survivor is lost without a trace, even an earlier one")
 	}
