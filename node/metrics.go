@@ -21,6 +21,7 @@ type metrics struct {
 	drifted   prometheus.Counter
 
 	vectorSearch prometheus.Histogram
+	service      *serviceMetrics
 }
 
 func newMetrics(n *Node) *metrics {
@@ -56,6 +57,7 @@ func newMetrics(n *Node) *metrics {
 		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
 			Drift: n.meta.oracle.Drift, Transactions: n.servers.txns.Counts,
 			Queries: n.servers.queries.Counts, Topology: n.servers.shape.Size})
+	m.service = newServiceMetrics(n, m.registry, buckets)
 	return m
 }
 
@@ -64,6 +66,7 @@ func (m *metrics) observeRequest(method string, took time.Duration, err error) {
 	if err != nil {
 		outcome = strings.ReplaceAll(errorKind(err), " ", "_")
 	}
+	m.service.observe(method, outcome, took.Seconds())
 	if i := strings.LastIndexByte(method, '/'); i >= 0 {
 		method = method[i+1:]
 	}
@@ -169,6 +172,7 @@ func (c *nodeCollector) Collect(ch chan<- prometheus.Metric) {
 	if at := c.node.meta.state.Snapshot().Backups().LastGoodMillis; at != 0 {
 		send(figLastBackup, float64(at)/1000)
 	}
+	c.collectDeployment(send)
 	c.collectAvailability(send)
 	c.collectReplicas(send)
 	c.collectIntegrity(send)

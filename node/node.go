@@ -27,6 +27,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/queries"
 	"github.com/codegraphdb/codegraph/node/settings"
 	"github.com/codegraphdb/codegraph/node/shape"
+	"github.com/codegraphdb/codegraph/node/tracing"
 	"github.com/codegraphdb/codegraph/node/transport"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/views"
@@ -90,6 +91,7 @@ type servers struct {
 	integrity            *integrity.Keeper
 	queries              *queries.Server
 	backups              *backups.Service
+	tracer               *tracing.Tracer
 }
 
 // Start opens the data directory, binds the ports and begins to serve. It returns before the node
@@ -140,6 +142,9 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.peers = newPeers(n.dialCredentials(), n.clusterID, n.resolve, n.opts.Host.Calls)
+	if err := n.openTracing(); err != nil {
+		return err
+	}
 	n.trans, err = transport.New(transport.Options{NodeID: n.id(), ClusterID: n.clusterID,
 		Resolve: n.resolve, Credentials: n.dialCredentials(), Logger: n.logger, Dial: n.opts.Host.Dial,
 		Calls: n.opts.Host.Calls, MaxClusterVersion: uint32(n.supportedVersion()),
@@ -419,6 +424,7 @@ func (n *Node) release() error {
 		errs = append(errs, n.security.audit.Close())
 	}
 	errs = append(errs, n.storage.close())
+	n.servers.tracer.Close()
 	for _, l := range []net.Listener{n.servers.clientL, n.servers.peerL, n.servers.opsL} {
 		if l != nil {
 			l.Close()

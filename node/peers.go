@@ -20,6 +20,7 @@ type peers struct {
 	resolve func(node string) (string, error)
 	calls   func(address func() (string, error)) []grpc.DialOption // nil: HTTP/2
 	cluster clusterCredential
+	extra   []grpc.DialOption
 
 	mu    sync.Mutex
 	conns map[string]*peerConn // by node id; nil once it is closed
@@ -63,7 +64,7 @@ func (p *peers) conn(node string) (*grpc.ClientConn, error) {
 	if c != nil && c.addr == addr {
 		return c.conn, nil
 	}
-	conn, err := dialPeer(addr, p.tls, p.options(addr)...)
+	conn, err := dialPeer(addr, p.tls, append(p.options(addr), p.extra...)...)
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,7 @@ func (n *Node) serve() {
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second,
 			PermitWithoutStream: true}),
 	}
+	common = append(common, n.servers.tracer.ServerOptions()...)
 	client := append([]grpc.ServerOption{grpc.StaticStreamWindowSize(transport.StreamWindow),
 		grpc.StaticConnWindowSize(transport.ConnWindow)}, common...)
 	if n.opts.Secure() {

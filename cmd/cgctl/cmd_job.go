@@ -205,7 +205,7 @@ func (a *app) follow(ctx context.Context, name string) error {
 		p := newProgress(a.err)
 		op, err := c.WaitOperation(ctx, name, func(op *longrunningpb.Operation) {
 			row := operationTable(op).rows[0]
-			p.line("# " + strings.Join(row[:4], " "))
+			p.line("# " + strings.TrimSpace(strings.Join(row[:4], " ")) + " " + row[5])
 		})
 		p.end()
 		if err != nil {

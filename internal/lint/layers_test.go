@@ -107,6 +107,7 @@ const layers = `
 
 3 | graph api api/...                     < node/transport
 3 | graph cluster raftlog                 < node/host
+3 | api api/...                           < node/tracing
 3 | graph cluster node/host node/datadir internal/units backup/store internal/certs
     < node/settings
 3 | graph raftlog                         < node/datadir
@@ -140,7 +141,7 @@ const layers = `
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
-    node/backups node/auth internal/certs < node
+    node/backups node/auth internal/certs node/tracing cluster/jobs < node
 3 | graph api api/... graph/document embed internal/vectorize internal/certs < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance

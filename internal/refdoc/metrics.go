@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,11 +45,13 @@ func metricsPage() (string, error) {
 	return metricsIntro + strings.Join(rows, ""), nil
 }
 
+var metricName = regexp.MustCompile(`^(codegraph|http|graph|vector|memory|active)_[a-z_]+$`)
+
 // metricRow returns the table row for a call whose string arguments are a metric's name, help and
 // labels, and "" for any other call.
 func metricRow(call *ast.CallExpr, parent ast.Node) string {
 	args := stringLiterals(call.Args...)
-	if len(args) < 2 || !strings.HasPrefix(args[0], "codegraph_") {
+	if len(args) < 2 || !metricName.MatchString(args[0]) {
 		return ""
 	}
 	constructors := types.ExprString(call.Fun)

@@ -64,6 +64,9 @@ func (s *Operations) describe(ctx context.Context,
 		} else if e.operator != nil {
 			trouble = troubles[e.operator.ID]
 		}
+		if e.job != nil {
+			trouble = waitingReason(s.State.Snapshot().Jobs(), e.job, time.Now())
+		}
 		var err error
 		if out[i], err = e.operation(trouble); err != nil {
 			return nil, err

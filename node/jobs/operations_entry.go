@@ -104,7 +104,9 @@ func (e entry) failure() error {
 // message describes the operation in full; trouble is why an operator's step is not done yet.
 func (e entry) message(trouble string) proto.Message {
 	if e.job != nil {
-		return Out(e.job)
+		j := Out(e.job)
+		j.Note = cmp.Or(j.GetNote(), trouble)
+		return j
 	}
 	o := operators.Out(e.operator)
 	if !e.done() {

@@ -27,6 +27,7 @@ type Options struct {
 	Security
 	Labour
 	Search
+	Tracing
 	CacheSize    int64
 	MemoryLimit  int64
 	TopologySize int64 // zero: a quarter of MemoryLimit

@@ -102,6 +102,10 @@ var All = append([]Setting{
 		func(o *Options, v string) (err error) { o.ScrubEvery, err = units.ParseDuration(v); return }},
 	{"scrub-rate", "16MiB", "maximum bytes per second read by a scrub",
 		func(o *Options, v string) (err error) { o.ScrubRate, err = units.ParseSize(v); return }},
+	{"trace-endpoint", "", "URL of an OTLP/HTTP collector, such as http://collector:4318; empty " +
+		"turns tracing off", setTraceEndpoint},
+	{"trace-sample-ratio", "0.01", "fraction of requests to trace, unless the caller's traceparent " +
+		"header decides", setTraceSampleRatio},
 	{"log-level", "info", "log level: debug, info, warn or error",
 		str(func(o *Options) *string { return &o.LogLevel })},
 }, securitySettings...)
