@@ -49,6 +49,10 @@ from=${CODEGRAPH_BIN:-$PWD/bin}
 cp "$from/codegraphd" "$out/bin/"
 CODEGRAPH_BIN=$(realpath "$out/bin")
 export CODEGRAPH_BIN
+if [[ ${1:-} == nightly || ${2:-} == */upgrade ]]; then
+	CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh)
+	export CODEGRAPH_PREVIOUS
+fi
 chaos=$CODEGRAPH_BIN/chaos
 go build -o "$chaos" ./chaos/cmd/chaos
 # The commit that last changed anything but texts: parts of one night write results between them.

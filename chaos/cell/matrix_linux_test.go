@@ -27,7 +27,7 @@ func TestMatrixNemeses(t *testing.T) {
 	}
 	for _, w := range workload.Names() {
 		for _, n := range nemesis.Names() {
-			if n != "wipe" && !cells[w+"/"+n] {
+			if n != "wipe" && n != nemesis.Upgrade && !cells[w+"/"+n] {
 				t.Errorf("%s/%s is left out", w, n)
 			}
 		}

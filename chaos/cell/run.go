@@ -77,7 +77,7 @@ func (r *run) build(ctx context.Context) (err error) {
 		return err
 	}
 	if r.rig, err = rig.New(rig.Options{Work: r.opts.Work, Bin: r.opts.Bin, Nodes: r.opts.Nodes,
-		Shards: r.opts.Shards, Disks: disks}); err != nil {
+		Shards: r.opts.Shards, Disks: disks, Previous: r.opts.Nemesis == nemesis.Upgrade}); err != nil {
 		return err
 	}
 	if r.opts.Nemesis != nemesis.None {

@@ -12,6 +12,8 @@ type Options struct {
 	Nodes  int    // default 3
 	Shards int    // default 4, so that most things concern several
 	Disks  bool   // each node has a disk of its own
+	// Previous starts the nodes with the previous release instead of Bin's.
+	Previous bool
 	// DiskBytes is the size of a disk; default 1 GiB, which is not taken before it is written.
 	DiskBytes int64
 	// ReadyWithin bounds starts and recoveries; default two minutes, for a machine that has other

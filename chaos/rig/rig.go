@@ -47,10 +47,16 @@ func New(opts Options) (*Rig, error) {
 	for i := range opts.Nodes {
 		hosts = append(hosts, hostOf(i))
 	}
+	binary := opts.Bin
+	if opts.Previous {
+		if binary, err = previousRelease(); err != nil {
+			return nil, err
+		}
+	}
 	r.Cluster, err = localcluster.New(filepath.Join(opts.Work, "cluster"), localcluster.Options{
-		Nodes: opts.Nodes, Name: "chaos", TLS: true, Binary: opts.Bin, Hosts: hosts, Launch: r.launch,
+		Nodes: opts.Nodes, Name: "chaos", TLS: true, Binary: binary, Hosts: hosts, Launch: r.launch,
 		Args: []string{"--shards=" + strconv.Itoa(opts.Shards), "--cache-size=32MiB",
-			"--memory-limit=384MiB", "--rebalance-interval=0"}}) // nemeses place replicas
+			"--memory-limit=384MiB"}})
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +76,8 @@ func New(opts Options) (*Rig, error) {
 // share the machine. Logs are cut so soon that who comes back, or begins anew, gets snapshots.
 func (r *Rig) launch(node int, cmd *exec.Cmd) error {
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "CODEGRAPH_DISK_FLOOR=64MiB", "GOTRACEBACK=all",
-		"CODEGRAPH_SNAPSHOT_BYTES=16KiB")
+		"CODEGRAPH_SNAPSHOT_BYTES=16KiB",
+		"CODEGRAPH_REBALANCE_INTERVAL=0") // nemeses place replicas; the first release lacks the flag
 	return r.net.inside(node, cmd.Start)
 }
 
