@@ -231,12 +231,7 @@ func (a *app) dial(ctx context.Context) (c *codegraph.Client, closed func(), err
 	if err != nil {
 		return nil, nil, err
 	}
-	opts := codegraph.Options{Addresses: target.Addresses, TLSCA: target.TLSCA,
-		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name)}
-	a.addCredentials(&opts, target.login)
-	if opts.TLSCA == "" && opts.TLSCert == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
-		opts.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
-	}
+	opts := a.clientOptions(target)
 	if c, err = codegraph.Dial(ctx, opts); err != nil {
 		return nil, nil, err
 	}
@@ -246,6 +241,16 @@ func (a *app) dial(ctx context.Context) (c *codegraph.Client, closed func(), err
 		}
 		_ = c.Close()
 	}, nil
+}
+
+func (a *app) clientOptions(target namedContext) codegraph.Options {
+	opts := codegraph.Options{Addresses: target.Addresses, TLSCA: target.TLSCA,
+		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name)}
+	a.addCredentials(&opts, target.login)
+	if opts.TLSCA == "" && opts.TLSCert == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
+		opts.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
+	}
+	return opts
 }
 
 // target says which cluster to talk to: flags win over the environment, that over the context.

@@ -14,26 +14,29 @@ import (
 // prober sends a rollout's probe queries: to the node under test if nodes can be reached directly,
 // and otherwise through the configured addresses.
 type prober struct {
-	shared  *codegraph.Client
-	direct  map[string]*codegraph.Client // by node id
-	closers []func()
+	shared *codegraph.Client
+	direct map[string]*codegraph.Client // by node id
 }
 
 func (a *app) newProber(ctx context.Context, c *codegraph.Client) (*prober, error) {
 	p := &prober{shared: c, direct: map[string]*codegraph.Client{}}
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
+	target, err := a.target()
+	if err != nil {
+		return nil, err
+	}
 	nodes, err := c.Nodes(ctx)
 	if err != nil || a.flags.gateway {
 		return p, nil // the rollout reports a cluster that does not respond
 	}
 	for _, n := range nodes.GetNodes() {
-		direct, closed, err := a.dialNode(ctx, n.GetClientAddress())
-		if err != nil {
-			p.close()
-			return nil, err
+		target.Addresses = []string{n.GetClientAddress()}
+		opts := a.clientOptions(target)
+		opts.Gateway = true
+		if direct, err := codegraph.Dial(ctx, opts); err == nil {
+			p.direct[n.GetId()] = direct
 		}
-		p.direct[n.GetId()], p.closers = direct, append(p.closers, closed)
 	}
 	var reached atomic.Bool
 	var all sync.WaitGroup
@@ -47,20 +50,9 @@ func (a *app) newProber(ctx context.Context, c *codegraph.Client) (*prober, erro
 	}
 	all.Wait()
 	if !reached.Load() {
-		clear(p.direct)
+		p.close()
 	}
 	return p, nil
-}
-
-// dialNode connects to one node, with the credentials of the configured cluster.
-func (a *app) dialNode(ctx context.Context, address string) (*codegraph.Client, func(), error) {
-	target, err := a.target()
-	if err != nil {
-		return nil, nil, err
-	}
-	one := *a
-	one.flags.addresses, one.flags.tlsCA, one.flags.gateway = []string{address}, target.TLSCA, true
-	return one.dial(ctx)
 }
 
 func (p *prober) probe(ctx context.Context, n *adminv1.Node) error {
@@ -82,7 +74,8 @@ func (p *prober) probe(ctx context.Context, n *adminv1.Node) error {
 }
 
 func (p *prober) close() {
-	for _, closed := range p.closers {
-		closed()
+	for _, direct := range p.direct {
+		_ = direct.Close()
 	}
+	clear(p.direct)
 }
