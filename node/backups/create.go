@@ -135,10 +135,6 @@ func (t *task) uploadCatalog(ctx context.Context, c *cut) ([]backup.Block, error
 	if running := now.Backups().Running(); running == nil || running.Request != t.Request {
 		return nil, context.Canceled // the safepoint may have moved
 	}
-	sameSlots := func(a, b cluster.Descriptor) bool { return a.ID == b.ID && a.Lo == b.Lo }
-	if !slices.EqualFunc(c.state.Map().Shards, now.Map().Shards, sameSlots) {
-		return nil, errMapChanged() // the parts may not have the slots that they claim
-	}
 	catalog, err := c.state.EncodeCatalog(c.view.At, now)
 	if err != nil {
 		return nil, err

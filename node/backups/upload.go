@@ -15,7 +15,6 @@ import (
 	"github.com/codegraphdb/codegraph/backup"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/shard"
 )
 
 // uploadLayer spreads the shards over the nodes. If a replica fails, the next one takes over.
@@ -104,35 +103,6 @@ func (s *Service) UploadShard(req *peerv1.UploadShardRequest,
 	}
 }
 
-// openShard returns a view of this node's replica, and the slots that the map gives the shard. A
-// replica that has yet to apply a merge lacks some of them, and is refused.
-func (s *Service) openShard(ctx context.Context, req *peerv1.UploadShardRequest) (
-	view *shard.View, slots graph.SlotRange, err error) {
-	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
-	defer cancel()
-	if err := s.Sync(ctx); err != nil {
-		return nil, slots, err
-	}
-	d := s.state().Map().Shard(req.GetShardId())
-	if d == nil {
-		return nil, slots, errMapChanged()
-	}
-	slots = graph.SlotRange{Lo: uint16(d.Lo), Hi: uint16(d.Hi)}
-	if view, err = s.OpenView(ctx, d.ID, req.GetView()); err != nil {
-		return nil, slots, err
-	}
-	covers := view.Shard().Descriptor().Slots.Covers(slots)
-	if err := view.Close(); err != nil || !covers {
-		return nil, slots, cmp.Or(err, errMapChanged())
-	}
-	view, err = s.OpenView(ctx, d.ID, req.GetView()) // the first one may predate the descriptor
-	return view, slots, err
-}
-
-func errMapChanged() error {
-	return graph.Errorf("", graph.KindUnavailable, "a shard is being split or merged")
-}
-
 func (s *Service) upload(ctx context.Context, req *peerv1.UploadShardRequest,
 	send func(*peerv1.UploadShardResponse) error) error {
 	archive, _, err := s.open(req.GetLocation())
@@ -143,8 +113,9 @@ func (s *Service) upload(ctx context.Context, req *peerv1.UploadShardRequest,
 		return graph.Errorf("", graph.KindConflict, "this node has %s, the coordinator has %s", own,
 			req.GetKeyId()).WithRemedy("give every node the same --backup-key-file")
 	}
-	view, slots, err := s.openShard(ctx, req)
-	if err != nil {
+	soon, cancel := context.WithTimeout(ctx, stepTimeout)
+	view, err := s.OpenView(soon, req.GetShardId(), req.GetView())
+	if cancel(); err != nil {
 		return err
 	}
 	defer func() { _ = view.Close() }()
@@ -160,9 +131,6 @@ func (s *Service) upload(ctx context.Context, req *peerv1.UploadShardRequest,
 		return err
 	}}
 	commits, err := view.Export(ctx, graph.Timestamp(req.GetSince()), func(key, value []byte) error {
-		if slot, _, ok := shard.ParseExported(key); ok && !slots.Has(slot) {
-			return nil // another shard has it since a split
-		}
 		return w.Add(ctx, key, value)
 	})
 	if err == nil {

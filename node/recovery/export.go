@@ -13,7 +13,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/datadir"
-	"github.com/codegraphdb/codegraph/shard"
 )
 
 // Export writes the newest complete state in the data directories to an archive, and reports what
@@ -88,9 +87,6 @@ func (r *replica) export(ctx context.Context, at graph.View, to *backup.Archive)
 		return nil
 	}}
 	commits, err = view.Export(ctx, 0, func(key, value []byte) error {
-		if slot, _, ok := shard.ParseExported(key); ok && !r.slots.Has(slot) {
-			return nil
-		}
 		return w.Add(ctx, key, value)
 	})
 	if err == nil {

@@ -157,7 +157,7 @@ func (m *remains) openReplica(s *survivor, of *replica) (*shard.Shard, error) {
 		return nil, err
 	}
 	err = m.replay(s, state)
-	if has := state.Descriptor().Slots; err == nil && !has.Covers(of.slots) {
+	if has := state.Descriptor().Slots; err == nil && has != of.slots {
 		err = fmt.Errorf("it has slots %d..%d, not %d..%d", has.Lo, has.Hi, of.slots.Lo, of.slots.Hi)
 	}
 	if err != nil {

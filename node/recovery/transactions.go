@@ -116,8 +116,8 @@ func (c *cut) countLost() (lost int, err error) {
 	if c.at() == c.newest {
 		return 0, nil
 	}
-	err = c.eachCommitted(func(r *replica, _ graph.TxnID, record *graph.TxnRecord) error {
-		if record.Commit > c.at() && r.slots.Has(record.Primary) {
+	err = c.eachCommitted(func(_ *replica, _ graph.TxnID, record *graph.TxnRecord) error {
+		if record.Commit > c.at() && record.Slots.Has(record.Primary) {
 			lost++
 		}
 		return nil
