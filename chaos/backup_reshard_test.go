@@ -1,0 +1,38 @@
+package chaos
+
+import (
+	"fmt"
+	"testing"
+)
+
+// TestBackupAcrossSplitAndMerge changes the shards between incremental backups, after deletions
+// that garbage collection has passed. The chain, and then the data directory, must give the graph.
+func TestBackupAcrossSplitAndMerge(t *testing.T) {
+	location := "file://" + t.TempDir()
+	source := startManaged(t, 1, "--shards=2", "--retention=1s")
+	repo := newTree(t, "repo", 6, 3)
+	source.ingest(newTree(t, "still", 20, 8)) // outweighs the changes, so that the chain goes on
+	source.ingest(repo)
+	source.rows(0, openAccounts)
+	source.command(0, "full", "backup", "create", "--to", location, "--wait")
+	for i, change := range [][]string{{"split", "1"}, {"merge", "4", "2"}} {
+		source.ingest(repo)
+		source.rows(0, fmt.Sprintf("MATCH (a:Account) WHERE a.n %% 4 = %d DELETE a", i))
+		wait(t, readyWithin, "the safepoint", func() bool {
+			at := fmt.Sprint("--as-of=", repo.acks[len(repo.acks)-1].timestamp)
+			return source.cgctl(t.Context(), "query", at, "MATCH (n) RETURN count(n)").wait() != 0
+		})
+		source.command(0, "", append([]string{"shard"}, append(change, "--wait")...)...)
+		source.rows(0, "MATCH (a:Account) SET a.balance = a.balance + 1")
+		source.command(0, "incremental", "backup", "create", "--to", location, "--wait")
+	}
+	want := source.graphAt(0)
+	target := startManaged(t, 1, "--shards=3")
+	target.command(0, "done", "restore", "--from", location, "--wait")
+	target.wantGraph(0, want)
+
+	source.kill(0)
+	recovered, _ := source.recoverFrom(source.DataDir(0))
+	source.startOn(recovered)
+	source.wantGraph(0, want)
+}
