@@ -47,9 +47,11 @@ func Answer(ctx context.Context, r Reader, fast query.Source, req *peerv1.ReadRe
 		if limit <= 0 || limit > OwnersPage {
 			limit = OwnersPage
 		}
-		rows, next, err := r.Owners(ctx, graph.RepoID(w.Owners.GetRepoId()),
-			w.Owners.GetCursor(), limit)
-		return &peerv1.ReadResponse{Data: encodeRows(rows), Cursor: next}, err
+		return fitPage(limit, func(limit int) (*peerv1.ReadResponse, error) {
+			rows, next, err := r.Owners(ctx, graph.RepoID(w.Owners.GetRepoId()),
+				w.Owners.GetCursor(), limit)
+			return &peerv1.ReadResponse{Data: encodeRows(rows), Cursor: next}, err
+		})
 	}
 	return nil, graph.Errorf(op, graph.KindUnsupported, "unknown kind of read")
 }
@@ -117,15 +119,30 @@ func answerScan(ctx context.Context, r Reader, fast query.Source, data []byte) (
 	if spec.Limit <= 0 || spec.Limit > ScanPage {
 		spec.Limit = ScanPage
 	}
-	vs, next, err := scanPage(ctx, r, fast, spec)
-	if err != nil {
-		return nil, err
+	return fitPage(spec.Limit, func(limit int) (*peerv1.ReadResponse, error) {
+		spec.Limit = limit
+		vs, next, err := scanPage(ctx, r, fast, spec)
+		resp := &peerv1.ReadResponse{Cursor: next}
+		for i := range vs {
+			resp.Data = graph.AppendVertex(resp.Data, &vs[i])
+		}
+		return resp, err
+	})
+}
+
+// fitPage reads a page again with a lower limit until it is small enough to send.
+func fitPage(limit int, read func(limit int) (*peerv1.ReadResponse, error)) (
+	*peerv1.ReadResponse, error) {
+	for {
+		resp, err := read(limit)
+		if err != nil {
+			return nil, err
+		}
+		if len(resp.Data) <= 2*readBytes || limit == 1 {
+			return resp, nil
+		}
+		limit = max(limit*readBytes/len(resp.Data), 1)
 	}
-	resp := &peerv1.ReadResponse{Cursor: next}
-	for i := range vs {
-		resp.Data = graph.AppendVertex(resp.Data, &vs[i])
-	}
-	return resp, nil
 }
 
 // scanPage asks fast for names, which mostly fit one page.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -52,6 +53,13 @@ func (p plain) Unwrap() error { return p.error }
 // opened says what an error of opening an existing store means: what the operating system
 // refuses passes; anything else is damage.
 func (o *Options) opened(dir string, err error) error {
+	// The engine has no error value for this. The marker that it reads has no checksum, but a
+	// damaged name is not likely to be a valid higher number.
+	if strings.Contains(err.Error(), "written in unknown format major version") ||
+		!Damaged(err) && strings.Contains(err.Error(), "comparer name from file") {
+		return graph.Errorf("shard.Open", graph.KindUnsupported, "shard %d: store %s: %w", o.Shard, dir,
+			plain{err}).WithRemedy("run the version that wrote it, or a newer one")
+	}
 	var errno syscall.Errno
 	if !Damaged(err) && errors.As(err, &errno) && errno != syscall.ENOENT {
 		return graph.Errorf("shard.Open", graph.KindOther, "shard %d: store %s: %w", o.Shard, dir, err)
