@@ -56,6 +56,14 @@ func (x *shape) shard(id uint64) *Shard {
 // keep builds or refreshes a part at a timestamp at which nothing commits any more.
 func (x *shape) keep(at graph.Timestamp) error {
 	ctx := context.Background()
+	if x.r.IntN(3) == 0 { // as after a move of another shard's replica
+		old := x.t
+		x.t = newShape(x.r, x.shards...).t
+		x.t.Inherit(old, func(p *topology.Part) bool {
+			x.shard(p.Shard()).Watch(&forgetful{p, x})
+			return true
+		})
+	}
 	p := x.t.Parts()[x.r.IntN(len(x.shards))]
 	s := x.shard(p.Shard())
 	built, _ := p.State()
