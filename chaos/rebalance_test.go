@@ -143,7 +143,7 @@ func TestRebalance(t *testing.T) {
 	e.ingest(still)
 	e.ingest(busy)
 	reader, ingests, endLoad := e.startReader(busy), e.startSeries(busy), e.startLoad("still")
-	for i, phase := range []func(){e.grow, e.wipe, e.loseZone, e.shrink} {
+	for i, phase := range []func(){e.grow, e.reshard, e.wipe, e.loseZone, e.shrink} {
 		began := time.Now()
 		phase()
 		t.Logf("phase %d took %v", i+1, time.Since(began).Round(time.Second))
@@ -187,6 +187,19 @@ func (e managed) grow() {
 	})
 	e.kill(0) // the founder leads the meta group, and gives up replicas
 	e.startNode(0)
+	e.command(0, "", "rebalance", "run", "--wait")
+	e.wantShards(3, 3, 6, 3, 3)
+}
+
+// reshard splits two neighbors, and merges halves that are on different nodes, back to six shards.
+func (e managed) reshard() {
+	e.command(0, "split 1", "shard", "split", "1", "--dry-run")
+	e.command(0, "split 1 into 7, 8", "shard", "split", "1", "--wait")
+	e.command(4, "does not exist", "shard", "split", "1")
+	e.command(0, "split 2 into 9, 10", "shard", "split", "2", "--wait")
+	e.command(7, "not neighbors", "shard", "merge", "7", "10")
+	e.command(0, "merge 8, 9 into 11", "shard", "merge", "8", "--wait")
+	e.command(0, "merge 10, 3 into 12", "shard", "merge", "10", "3", "--wait")
 	e.command(0, "", "rebalance", "run", "--wait")
 	e.wantShards(3, 3, 6, 3, 3)
 }

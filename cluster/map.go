@@ -49,6 +49,9 @@ type Descriptor struct {
 	// LastIncarnation is the highest incarnation given to a replica of the shard. An operator takes
 	// the next for the one that it adds.
 	LastIncarnation uint64 `json:"last_inc"`
+	// From lists the shards that a split or merge made this one of, with the indexes at which they
+	// were frozen. It needs VersionReshard.
+	From []ShardIndex `json:"from,omitempty"`
 }
 
 // Replica returns the shard's replica on a node.
@@ -92,6 +95,12 @@ func (d *Descriptor) Placed(node string) (Replica, bool) {
 type Map struct {
 	Version uint64       `json:"version"`
 	Shards  []Descriptor `json:"shards"`
+
+	// The fields below need VersionReshard.
+	Incoming []Descriptor    `json:"incoming,omitempty"` // being built by a split or merge
+	Retired  []RetiredShard  `json:"retired,omitempty"`  // oldest first
+	LastID   uint64          `json:"last_id,omitempty"`  // zero before the first split or merge
+	Cutover  graph.Timestamp `json:"cutover,omitempty"`  // of the last one
 }
 
 // ShardOf returns the shard that has a slot, nil only if the map has no shards.

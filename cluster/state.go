@@ -63,7 +63,7 @@ func applyTo(d *data, c Command, evaluated, term uint64) ([]byte, error) {
 		return nil, graph.Errorf(opApply, graph.KindUnavailable, "command %s of term %d came into "+
 			"the log in term %d", c.Kind(), evaluated, term).WithRemedy("ask again")
 	}
-	if err := firstError(c.validate(), d.admit(c)); err != nil {
+	if err := firstError(c.validate(), d.admit(c), d.admitBesideReshards(c)); err != nil {
 		return nil, err
 	}
 	r, err := c.apply(d)

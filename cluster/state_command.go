@@ -191,7 +191,7 @@ func newCommand(kind string) Command {
 		&CancelOperator{}, &EnableTransactions{},
 		&EnrolMeta{}, &ForgetNode{}, &ChangeJobs{}, &ChangeAccess{}, &Finalize{}, &SetModel{},
 		&SetPolicy{}, &PreferLeader{}, &StartBackup{}, &UpdateBackup{}, &ScheduleBackups{},
-		&StageRestore{}, &FinishRestore{}} {
+		&StageRestore{}, &FinishRestore{}, &StartReshard{}, &DropRetired{}} {
 		if c.Kind() == kind {
 			return c
 		}

@@ -53,6 +53,7 @@ type Operator struct {
 	Note          string `json:"note,omitempty"` // what the last step said
 	StartedMillis int64  `json:"started"`
 	ChangedMillis int64  `json:"changed"`
+	Reshard
 }
 
 // operators are the operators of the cluster. It is stored.
@@ -83,6 +84,7 @@ type AdvanceOperator struct {
 	Step      OperatorStep `json:"step"`
 	Result    string       `json:"result,omitempty"`
 	NowMillis int64        `json:"now"`
+	ReshardResult
 }
 
 // CancelOperator ends an operator: at once if nothing has happened, else after StepUndo. It is
@@ -102,9 +104,15 @@ func (*AdvanceOperator) Kind() string { return "advance-operator" }
 // Kind implements Command.
 func (*CancelOperator) Kind() string { return "cancel-operator" }
 
-func (c *StartOperator) stamp(s Stamp) error   { c.NowMillis = s.NowMillis; return nil }
-func (c *AdvanceOperator) stamp(s Stamp) error { c.NowMillis = s.NowMillis; return nil }
-func (c *CancelOperator) stamp(s Stamp) error  { c.NowMillis = s.NowMillis; return nil }
+func (c *StartOperator) stamp(s Stamp) error  { c.NowMillis = s.NowMillis; return nil }
+func (c *CancelOperator) stamp(s Stamp) error { c.NowMillis = s.NowMillis; return nil }
+
+func (c *AdvanceOperator) stamp(s Stamp) (err error) {
+	if c.NowMillis = s.NowMillis; c.Step == StepBuild {
+		c.At, err = s.Draw()
+	}
+	return err
+}
 
 func (c *StartOperator) validate() error {
 	adds, removes := c.Op != RemoveReplica, c.Op != AddReplica
@@ -137,6 +145,8 @@ func (c *CancelOperator) validate() error {
 // old one, which may have forgotten what it voted for, goes first (rule 5.3).
 func (o *Operator) steps() []OperatorStep {
 	switch {
+	case o.Reshards():
+		return []OperatorStep{StepCheck, StepDrain, StepFreeze, StepBuild, StepDone}
 	case o.Kind == AddReplica:
 		return []OperatorStep{StepCheck, StepLearner, StepCatchUp, StepVoter, StepDone}
 	case o.Kind == RemoveReplica:
@@ -173,7 +183,7 @@ func (c *StartOperator) apply(d *data) (any, error) {
 		return OperatorResult{*o}, nil
 	}
 	for _, o := range d.operators.Open {
-		if o.Shard == c.Shard {
+		if o.Occupies(c.Shard) {
 			return nil, conflict("%s is in progress, at step %q", o.what(), o.Step).
 				WithRemedy("wait for it to finish, or cancel it")
 		}
@@ -242,7 +252,11 @@ func (c *AdvanceOperator) apply(d *data) (any, error) {
 	}
 	next := *o
 	next.Note, next.ChangedMillis = c.Result, c.NowMillis
-	d.finishStep(&next)
+	if !o.Reshards() {
+		d.finishStep(&next)
+	} else if err := d.finishReshardStep(&next, c); err != nil {
+		return nil, err
+	}
 	next.Step = StepDone
 	if c.Step != StepUndo {
 		next.Step = steps[at+1]
@@ -336,6 +350,7 @@ func (c *CancelOperator) apply(d *data) (any, error) {
 		next.Step = StepDone
 	default:
 		next.Step = StepUndo
+		d.takeTargets(o)
 	}
 	d.setOperator(&next)
 	return OperatorResult{next}, nil
@@ -381,11 +396,13 @@ func (d *data) checkOperators() error {
 	shards := map[uint64]bool{}
 	for _, o := range d.operators.Open {
 		known := o.Step == StepUndo || slices.Contains(o.steps(), o.Step)
-		if !known || o.ended() || shards[o.Shard] || d.descriptor(o.Shard) == nil {
-			return fmt.Errorf("%s is at step %q, not the only one, or its shard is not there", o.what(),
-				o.Step)
+		for _, id := range o.Sources() {
+			if !known || o.ended() || o.Occupies(id) && shards[id] || d.descriptor(id) == nil {
+				return fmt.Errorf("%s is at step %q, not the only one, or its shard is not there",
+					o.what(), o.Step)
+			}
+			shards[id] = shards[id] || o.Occupies(id)
 		}
-		shards[o.Shard] = true
 	}
 	return nil
 }
@@ -417,7 +434,12 @@ const (
 // given and is in the map no more is dead, on whichever node it was.
 func (s *Snapshot) Standing(shard uint64, r Replica) Standing {
 	desc := s.d.descriptor(shard)
+	if desc == nil {
+		desc = s.d.shards.Find(shard)
+	}
 	switch {
+	case desc == nil && s.d.shards.Replaced(shard):
+		return Dead
 	case desc == nil || r.Incarnation > desc.LastIncarnation:
 		return NotYet
 	case slices.Contains(desc.Replicas, r):

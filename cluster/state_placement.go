@@ -16,6 +16,11 @@ const (
 	defaultDeadAfter = 5 * time.Minute
 	defaultMaxMoves  = 4
 	limitMaxMoves    = 32
+
+	// SplitNever as the split size turns splitting by size off.
+	SplitNever       = -1
+	defaultSplitSize = 2 << 30
+	minSplitSize     = 64 << 10
 )
 
 // RebalanceMode says whether the cluster moves replicas by itself. Values are stored.
@@ -43,6 +48,7 @@ type Policy struct {
 	Mode      RebalanceMode       `json:"mode,omitempty"`
 	DeadAfter time.Duration       `json:"dead_after,omitempty"`
 	MaxMoves  int                 `json:"max_moves,omitempty"`
+	SplitSize int64               `json:"split_size,omitempty"` // bytes
 	Roles     map[string]NodeRole `json:"roles,omitempty"`
 	Pinned    []uint64            `json:"pinned,omitempty"` // groups placed by hand, sorted
 }
@@ -56,6 +62,7 @@ func (s *Snapshot) Policy() Policy {
 	p.Mode = cmp.Or(p.Mode, RebalanceAuto)
 	p.DeadAfter = cmp.Or(p.DeadAfter, defaultDeadAfter)
 	p.MaxMoves = cmp.Or(p.MaxMoves, defaultMaxMoves)
+	p.SplitSize = cmp.Or(p.SplitSize, defaultSplitSize)
 	return p
 }
 
@@ -66,6 +73,7 @@ type SetPolicy struct {
 	ReplicationFactor int           `json:"rf,omitempty"`
 	DeadAfter         time.Duration `json:"dead_after,omitempty"`
 	MaxMoves          int           `json:"max_moves,omitempty"`
+	SplitSize         int64         `json:"split_size,omitempty"`
 	Nodes             []string      `json:"nodes,omitempty"` // get Role
 	Role              NodeRole      `json:"role,omitempty"`
 	Unpin             bool          `json:"unpin,omitempty"`
@@ -98,6 +106,8 @@ func (c *SetPolicy) validate() error {
 		return invalid("the replication factor must be between 1 and %d", MaxReplicationFactor)
 	case c.MaxMoves < 0 || c.MaxMoves > limitMaxMoves:
 		return invalid("the number of concurrent moves must be between 1 and %d", limitMaxMoves)
+	case c.SplitSize != 0 && c.SplitSize != SplitNever && c.SplitSize < minSplitSize:
+		return invalid("the split size must be at least 64KiB")
 	case c.DeadAfter != 0 && c.DeadAfter < time.Second:
 		return invalid("the grace period of a dead node must be at least 1s")
 	case len(c.Nodes) > 0 &&
@@ -121,6 +131,7 @@ func (c *SetPolicy) apply(d *data) (any, error) {
 	}
 	d.rf = cmp.Or(c.ReplicationFactor, d.rf)
 	p.DeadAfter, p.MaxMoves = cmp.Or(c.DeadAfter, p.DeadAfter), cmp.Or(c.MaxMoves, p.MaxMoves)
+	p.SplitSize = cmp.Or(c.SplitSize, p.SplitSize)
 	if c.Unpin {
 		p.Pinned = nil
 	}

@@ -23,6 +23,8 @@ const (
 	// VersionHistory keeps revisions for the whole retention period and limits pins per repository.
 	// It is part of the same release.
 	VersionHistory = VersionSearch
+	// VersionReshard adds splits and merges. It is part of the same release.
+	VersionReshard = VersionSearch
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = VersionSearch

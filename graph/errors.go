@@ -93,6 +93,9 @@ const ReasonRateLimited Reason = "RATE_LIMITED"
 // ReasonNotEnabled marks a feature that needs newer nodes or a higher cluster version.
 const ReasonNotEnabled Reason = "NOT_ENABLED"
 
+// ReasonShardMoved says that a request met a shard that has been split or merged. Retrying helps.
+const ReasonShardMoved Reason = "SHARD_MOVED"
+
 // Error returns "op: message: cause (remedy)".
 func (e *Error) Error() string {
 	var b strings.Builder

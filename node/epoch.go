@@ -16,12 +16,12 @@ const newsWithin = time.Second
 // Changes of a shard's replicas raise its epoch and leave its slots alone: so an older one serves
 // as well. A newer one is waited for.
 func (n *Node) knows(ctx context.Context, op string, id, epoch uint64) error {
-	at := n.meta.state.Snapshot().Map().Shard(id)
+	at := n.meta.state.Snapshot().Map().Find(id)
 	if at != nil && epoch > at.Epoch {
 		soon, cancel := context.WithTimeout(ctx, newsWithin)
 		defer cancel()
 		_, _ = n.meta.state.Wait(soon, func(s *cluster.Snapshot) bool {
-			at = s.Map().Shard(id)
+			at = s.Map().Find(id)
 			return at == nil || at.Epoch >= epoch
 		})
 	}
@@ -35,10 +35,14 @@ func (n *Node) knows(ctx context.Context, op string, id, epoch uint64) error {
 }
 
 // ownReplica returns this node's replica of a shard if it may serve reads: one that is being made,
-// or that the map has given up, may not.
+// or that the map has given up, may not. Nor may one that began empty after a split or merge, until
+// it has its snapshot.
 func (n *Node) ownReplica(id uint64) *group.Replica {
 	r := n.groups.Get(id)
 	if r == nil || n.meta.state.Snapshot().Standing(id, r.Self()) != cluster.Voter {
+		return nil
+	}
+	if applied, _ := r.State().Applied(); applied < r.Desc().Base() {
 		return nil
 	}
 	return r
@@ -56,7 +60,7 @@ func (n *Node) notLeader(op string, r *group.Replica) error {
 // so it is the receiver's map that is behind, as it is while the receiver's meta replica moves.
 func retryLagging(err error) error {
 	if graph.IsKind(err, graph.KindStaleEpoch) {
-		return graph.Errorf("node.peer", graph.KindUnavailable, "the peer's shard map is behind: %v", err)
+		return graph.Errorf("node.peer", graph.KindUnavailable, "the shard is changing: %v", err)
 	}
 	return err
 }

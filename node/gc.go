@@ -12,9 +12,11 @@ import (
 func (n *Node) runRetention(ctx context.Context) {
 	replicas := func() []retention.Replica {
 		open, _ := n.groups.List()
-		out := make([]retention.Replica, len(open))
-		for i, r := range open {
-			out[i] = r
+		var out []retention.Replica
+		for _, r := range open {
+			if r.State().Stats().Frozen == 0 {
+				out = append(out, r)
+			}
 		}
 		return out
 	}

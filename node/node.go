@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -42,10 +43,11 @@ type Options = settings.Options
 
 // Node is one process of a cluster.
 type Node struct {
-	opts   Options
-	logger *slog.Logger
-	dir    *datadir.Dir
-	tls    atomic.Pointer[settings.TLS]
+	opts    Options
+	logger  *slog.Logger
+	dir     *datadir.Dir
+	process string // random; tells this process from others with the same node id
+	tls     atomic.Pointer[settings.TLS]
 
 	disk     *datadir.Guard
 	storage  storage
@@ -100,7 +102,7 @@ func Start(opts Options) (*Node, error) {
 	if err := cmp.Or(opts.Validate(), vector.CheckTier()); err != nil {
 		return nil, err
 	}
-	n := &Node{opts: opts, logger: opts.Logger, fatalErr: make(chan error, 1)}
+	n := &Node{opts: opts, logger: opts.Logger, fatalErr: make(chan error, 1), process: rand.Text()}
 	var ctx context.Context
 	ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.open(); err != nil {
@@ -133,6 +135,9 @@ func (n *Node) open() (err error) {
 	if v := n.dir.ClusterVersion(); v > uint32(n.supportedVersion()) {
 		return tooOld(n.id(), uint32(n.supportedVersion()), v)
 	}
+	if err := n.refuseDiverged(); err != nil {
+		return err
+	}
 	n.logger = n.logger.With("node", n.id())
 	if err := n.listenAll(); err != nil {
 		return err
@@ -160,6 +165,7 @@ func (n *Node) open() (err error) {
 	}
 	n.meta.grants = oracle.NewBatcher(n.askOracle)
 	n.meta.operators = operators.New(n.meta.state, forOperators{n}, n.logger)
+	n.meta.operators.RetiredFor = min(time.Minute, n.opts.Retention)
 	n.dir.ID.Stores = true
 	if err := n.dir.Save(); err != nil {
 		return err
@@ -220,6 +226,7 @@ func (n *Node) snapshotBytes() int64 {
 // fatal ends the process: something happened after which going on could lose data.
 func (n *Node) fatal(err error) {
 	n.logger.Error("fatal", "err", err, "dir", n.opts.DataDir)
+	n.markDiverged(err)
 	if f := n.opts.Host.Fatal; f != nil {
 		f(err)
 	}
@@ -307,7 +314,11 @@ func (n *Node) alive(node string) bool {
 
 // run brings the node into its cluster and then keeps its replicas as the map says.
 func (n *Node) run(ctx context.Context) {
-	if err := n.founding.run(ctx); err != nil {
+	err := n.refuseTwin(ctx)
+	if err == nil {
+		err = n.founding.run(ctx)
+	}
+	if err != nil {
 		if ctx.Err() == nil {
 			n.fatal(err)
 		}

@@ -97,9 +97,20 @@ func (n *Node) carryStepHere(ctx context.Context, req *peerv1.CarryStepRequest) 
 		last, err := n.meta.Carry(ctx, current)
 		return &peerv1.CarryStepResponse{LastIndex: last}, err
 	}
+	if req.GetStep() == string(cluster.StepDrain) {
+		o, err := current(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return &peerv1.CarryStepResponse{}, n.servers.txns.Drain(ctx, o.Sources())
+	}
 	r := n.groups.Get(req.GetShardId())
 	if r == nil || r.LeaderTerm() == 0 {
 		return nil, n.notLeader("node.CarryStep", r)
+	}
+	if req.GetReshard() {
+		cut, frozen, err := r.Reshard(ctx, current)
+		return &peerv1.CarryStepResponse{CutSlot: uint32(cut), FrozenIndex: frozen}, err
 	}
 	last, err := r.Carry(ctx, current)
 	return &peerv1.CarryStepResponse{LastIndex: last}, err
@@ -118,7 +129,8 @@ func (n *Node) metaStatus(ctx context.Context, node string) (*peerv1.MetaStatusR
 	if node == n.id() {
 		last, applied := n.meta.Indexes()
 		return &peerv1.MetaStatusResponse{NodeId: n.id(), Incarnation: n.meta.Self().Incarnation,
-			LastIndex: last, AppliedIndex: applied}, nil
+			LastIndex: last, AppliedIndex: applied, ProcessId: n.process,
+			PeerAddress: n.advertised(n.servers.peerL)}, nil
 	}
 	client, err := n.replicaClient(node)
 	if err != nil {
@@ -153,7 +165,10 @@ func (n *Node) troubles(ctx context.Context) (map[string]string, error) {
 func (n *Node) corruptReplicas() []operators.Corrupt {
 	var out []operators.Corrupt
 	for _, c := range n.groups.Corrupt() {
-		out = append(out, operators.Corrupt{Shard: c.Shard, Replica: c.Replica, Reason: c.Err.Error()})
+		if !c.Diverged() {
+			out = append(out, operators.Corrupt{Shard: c.Shard, Replica: c.Replica,
+				Reason: c.Err.Error()})
+		}
 	}
 	return out
 }

@@ -97,6 +97,9 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 		default:
 			return err
 		}
+		if n.meta.state.Snapshot().Map().Replaced(id) {
+			return errMoved(id)
+		}
 		var nl *group.NotLeaderError
 		hint = ""
 		if errors.As(err, &nl) && nl.Leader != node && !followed { // two nodes may name each other
@@ -166,20 +169,18 @@ func (n *Node) readOrder(d *cluster.Descriptor) []string {
 
 // writeShard proposes a command to a shard through its leader, wherever that is.
 func (n *Node) writeShard(ctx context.Context, req *peerv1.WriteShardRequest) (uint64, error) {
-	d := n.meta.state.Snapshot().Map().Shard(req.GetShardId())
-	if d == nil {
-		return 0, graph.Errorf("node.write", graph.KindNotFound, "there is no shard %d",
-			req.GetShardId())
+	d, err := n.findShard(ctx, req.GetShardId())
+	if err != nil {
+		return 0, err
 	}
-	members := make([]string, len(d.Replicas))
-	for i, r := range d.Replicas {
-		members[i] = r.Node
+	if n.meta.state.Snapshot().Map().Replaced(d.ID) {
+		return 0, errMoved(d.ID)
 	}
 	var index uint64
-	err := n.toLeader(ctx, d.ID, members, func(ctx context.Context, node string) error {
+	err = n.toLeader(ctx, d.ID, d.Nodes(), func(ctx context.Context, node string) error {
 		var err error
 		index, err = n.writeShardAt(ctx, node, req)
-		if req.GetEpoch() != 0 && req.GetEpoch() <= d.Epoch {
+		if req.GetEpoch() != 0 && req.GetEpoch() <= d.Epoch { // also waits out a freeze
 			return retryLagging(err)
 		}
 		return err
@@ -249,6 +250,11 @@ func (n *Node) writeShardHere(ctx context.Context, req *peerv1.WriteShardRequest
 	if err := n.knows(ctx, op, req.GetShardId(), req.GetEpoch()); err != nil {
 		return 0, err
 	}
+	// Clients name shards, so an incoming one must refuse them. Apply refuses for a frozen one too.
+	if n.meta.state.Snapshot().Map().Shard(req.GetShardId()) == nil ||
+		r.LeaderTerm() != 0 && r.State().Stats().Frozen != 0 {
+		return 0, shard.ErrFrozen(req.GetShardId())
+	}
 	encode, err := n.shardCommand(ctx, req)
 	if err != nil {
 		return 0, err
@@ -289,6 +295,8 @@ func (n *Node) shardCommand(ctx context.Context, req *peerv1.WriteShardRequest) 
 		}
 		return func(term, epoch uint64) []byte { return shard.EncodeRestore(term, epoch, body) },
 			n.disk.Check()
+	case peerv1.ShardCommand_SHARD_COMMAND_BARRIER:
+		return func(_, _ uint64) []byte { return nil }, nil
 	case peerv1.ShardCommand_SHARD_COMMAND_OUTCOME:
 		if len(body) != 16 {
 			break

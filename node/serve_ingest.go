@@ -161,7 +161,7 @@ func (s *ingestServer) Write(ctx context.Context, req *ingestv1.WriteRequest) (
 	if node := req.GetNodeId(); node != "" {
 		index, err = s.node.writeDirect(ctx, node, cmd)
 	} else {
-		index, err = s.node.writeShard(ctx, cmd)
+		index, err = s.node.writeBatch(ctx, cmd)
 	}
 	s.node.metrics.observeWrite(time.Since(began), size, err)
 	if err != nil {
@@ -187,13 +187,7 @@ func (s *ingestServer) Commit(ctx context.Context, req *ingestv1.CommitRequest) 
 		}
 		cmd.Search = &cluster.SearchCoverage{Models: c.GetModelIds(), NoSource: c.GetNoSource()}
 	}
-	for _, seal := range req.GetSeals() {
-		cmd.Seal(seal.GetShardId(), seal.GetLogIndex())
-	}
-	if err := s.node.checkSeals(ctx, cmd.Seals); err != nil {
-		return nil, err
-	}
-	data, err := s.node.proposeMeta(ctx, cmd)
+	data, err := s.node.commitImport(ctx, cmd, req.GetSeals())
 	if err != nil {
 		return nil, err
 	}

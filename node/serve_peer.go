@@ -84,7 +84,7 @@ func (n *Node) replicaStatus(_ context.Context, req *peerv1.ReplicaStatusRequest
 	*peerv1.ReplicaStatusResponse, error) {
 	resp := &peerv1.ReplicaStatusResponse{NodeId: n.id(), DiskFreeBytes: n.disk.Free(),
 		Version: n.opts.Version, MaxClusterVersion: uint32(n.supportedVersion()), Simd: vector.Tier(),
-		DiskFull: n.disk.Full()}
+		DiskFull: n.disk.Full(), DivergedShards: n.divergedShards()}
 	open, _ := n.groups.List()
 	for _, r := range open {
 		resp.Replicas = append(resp.Replicas, replicaState(r, req.GetDigests()))
@@ -100,6 +100,7 @@ func replicaState(r *group.Replica, digests bool) *peerv1.ReplicaState {
 		AppliedIndex: t.Applied, LastIndex: r.LastIndex(), Rows: uint64(t.Rows),
 		SlotsFilled: uint32(t.SlotsFilled), DiskBytes: r.State().Metrics().DiskBytes,
 		SnapshotsInstalled: r.Installed()}
+	st.LiveBytes, _ = r.State().LiveBytes() // zero only delays a split
 	if digests {
 		st.Digest = t.Digest.String()
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -81,9 +82,23 @@ func placementCommand(req *adminv1.UpdatePlacementRequest) (cluster.Command, err
 		}
 		return operatorCommand(move)
 	}
+	if r := req.GetReshard(); r != nil {
+		ids := r.GetShardIds()
+		if len(ids) < 1 || len(ids) > 2 || slices.Contains(ids, cluster.MetaShard) ||
+			!proto.Equal(req, &adminv1.UpdatePlacementRequest{Reshard: r, DryRun: req.GetDryRun()}) {
+			return nil, graph.Errorf("", graph.KindInvalid,
+				"a split takes one shard and a merge two, without other changes")
+		}
+		cmd := &cluster.StartReshard{ID: r.GetId(), Shard: ids[0], NowMillis: nowMillis()}
+		if len(ids) == 2 {
+			cmd.Other = ids[1]
+		}
+		return cmd, nil
+	}
 	cmd := &cluster.SetPolicy{Mode: cluster.RebalanceMode(req.GetMode()), Unpin: req.GetUnpin(),
 		ReplicationFactor: int(req.GetReplicationFactor()), MaxMoves: int(req.GetMaxMoves()),
 		DeadAfter: time.Duration(req.GetDeadAfterSeconds()) * time.Second,
+		SplitSize: req.GetSplitSize(),
 		Nodes:     req.GetNodeIds(), Role: cluster.NodeRole(req.GetRole())}
 	if cmd.Mode == cluster.RebalanceOnce {
 		cmd.IfMode = cluster.RebalancePaused

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
@@ -39,9 +40,9 @@ func (s *replicaServer) Enrol(ctx context.Context, req *peerv1.EnrolRequest) (
 }
 
 // MetaStatus implements ReplicaService.
-func (s *replicaServer) MetaStatus(ctx context.Context, _ *peerv1.MetaStatusRequest) (
+func (s *replicaServer) MetaStatus(ctx context.Context, req *peerv1.MetaStatusRequest) (
 	*peerv1.MetaStatusResponse, error) {
-	return s.node.metaStatus(ctx, s.node.id())
+	return s.node.metaStatus(ctx, cmp.Or(req.GetRelayTo(), s.node.id()))
 }
 
 // ReportCorrupt implements ReplicaService.

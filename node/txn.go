@@ -37,8 +37,7 @@ func (f forTxns) Shards() []graph.ShardRange {
 	m := f.node.meta.state.Snapshot().Map()
 	out := make([]graph.ShardRange, len(m.Shards))
 	for i, d := range m.Shards {
-		out[i] = graph.ShardRange{ID: d.ID,
-			Slots: graph.SlotRange{Lo: uint16(d.Lo), Hi: uint16(d.Hi)}}
+		out[i] = graph.ShardRange{ID: d.ID, Slots: d.Slots()}
 	}
 	return out
 }
@@ -75,15 +74,11 @@ func (f forTxns) Transact(ctx context.Context, req *peerv1.TransactRequest) (
 // toLeaderOf is toLeader for the group of a shard.
 func (n *Node) toLeaderOf(ctx context.Context, shard uint64,
 	try func(ctx context.Context, node string) error) error {
-	d := n.meta.state.Snapshot().Map().Shard(shard)
-	if d == nil {
-		return graph.Errorf("node.route", graph.KindNotFound, "there is no shard %d", shard)
+	d, err := n.findShard(ctx, shard)
+	if err != nil {
+		return err
 	}
-	members := make([]string, len(d.Replicas))
-	for i, r := range d.Replicas {
-		members[i] = r.Node
-	}
-	return n.toLeader(ctx, d.ID, members, try)
+	return n.toLeader(ctx, d.ID, d.Nodes(), try)
 }
 
 func (n *Node) transactAt(ctx context.Context, node string, req *peerv1.TransactRequest) (

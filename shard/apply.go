@@ -109,6 +109,10 @@ func (a *applier) entry(e *Entry) (Result, error) {
 		err = a.collect(e, c.body, &r)
 	case cmdRestore:
 		err = a.restore(e, c.body, &r)
+	case cmdFreeze:
+		err = a.freeze(e, &r)
+	case cmdThaw:
+		err = a.thaw()
 	case cmdDigest:
 		a.st.mark(e.Index)
 	case cmdOnePhase, cmdMany:
@@ -132,7 +136,7 @@ func (a *applier) current(e *Entry, c *command) error {
 			"entry %d was evaluated under epoch %d of shard %d, which is at %d",
 			e.Index, c.epoch, a.st.desc.ID, a.st.desc.Epoch).WithRemedy("fetch the map and retry")
 	}
-	return nil
+	return a.refuseFrozen(c.typ)
 }
 
 func (a *applier) configure(body []byte, r *Result) error {

@@ -18,7 +18,7 @@ type Result struct {
 	Index     uint64
 	Skipped   bool   // applied before: the outcome is in the state, not here
 	Duplicate bool   // acknowledged, had been applied under another index
-	SealIndex uint64 // Write with seal: log index of the seal
+	SealIndex uint64 // Write with seal, Freeze: log index of the seal or the freeze
 	Cursor    []byte // GC: where the next command of the pass begins
 	Done      bool   // GC: the pass is complete
 	Removed   int    // GC: rows removed
@@ -49,7 +49,9 @@ const (
 
 	cmdDocumentWrite commandType = 11 // from cluster version 2
 	cmdRestore       commandType = 12 // from cluster version 2
-	commands         commandType = 13 // after the last
+	cmdFreeze        commandType = 13 // from cluster version 2
+	cmdThaw          commandType = 14 // from cluster version 2
+	commands         commandType = 15 // after the last
 )
 
 const (

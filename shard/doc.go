@@ -43,6 +43,8 @@
 //	S14 Bytes that are not what was written are never taken for rows: the replica is dead with an
 //	    error of kind corrupt, and OnCorrupt is told. Replicas that have applied a digest command
 //	    have one digest at its index, or one of them is wrong (Marked).
+//	S15 The slots of a shard never change. A split or merge freezes its sources, which then refuse
+//	    every change, and derives new shards from them (Derive).
 //
 // # Keys
 //
@@ -77,10 +79,12 @@
 //	M f             format of everything here
 //	M g             GC: safepoint, watermark, pins, the pass under way, the last complete one
 //	M i | import8   import: attempt, numbers seen, seal, outcome
-//	M k             physical rows per kind
+//	M k             physical rows per kind; after a split, an upper bound
 //	M n             incarnation of the replica (local)
+//	M o             index8 at which a split or merge made the shard
 //	M s | slot2     physical rows and digest16 of a slot; a record counts at its anchor's slot
 //	M t | txn16     a transaction that is prepared here and not resolved: its record
+//	M z             index8 at which the shard was frozen
 //
 // # Transactions
 //

@@ -67,7 +67,13 @@ func (s *Shard) Install(put func(dir string) error, index uint64) error {
 		return nil
 	}
 	name := disk.NextStore(cur.name)
-	if err := s.stage(name, put, index); err != nil {
+	err := s.stage(name, func(tmp string) error {
+		if err := put(tmp); err != nil {
+			return err
+		}
+		return adopt(tmp, &s.opts, index)
+	})
+	if err != nil {
 		return err
 	}
 	// The old store is closed after the switch: should opening the new one fail, the directory is
@@ -90,10 +96,9 @@ func (s *Shard) Install(put func(dir string) error, index uint64) error {
 	return nil
 }
 
-// stage has a checkpoint put beside the stores, checks that it is this shard's, writes base and
-// incarnation into it and gives it a name. The active store is not touched; what a crash leaves is
-// removed when the replica is opened.
-func (s *Shard) stage(name string, put func(dir string) error, index uint64) (err error) {
+// stage has put build a store beside the others, and gives it a name. The active store is not
+// touched; what a crash leaves is removed when the replica is opened.
+func (s *Shard) stage(name string, put func(dir string) error) (err error) {
 	fs := s.opts.FS
 	tmp := fs.PathJoin(s.dir, disk.StagingPrefix+name)
 	defer func() {
@@ -108,9 +113,6 @@ func (s *Shard) stage(name string, put func(dir string) error, index uint64) (er
 	if err := put(tmp); err != nil {
 		return err
 	}
-	if err := adopt(tmp, &s.opts, index); err != nil {
-		return err
-	}
 	if err := fs.Rename(tmp, final); err != nil {
 		return errorf("Install", graph.KindOther, "shard %d: %w", s.opts.ID, err)
 	}
@@ -122,6 +124,18 @@ func (s *Shard) stage(name string, put func(dir string) error, index uint64) (er
 
 // adopt makes a staged store this replica's.
 func adopt(dir string, opts *Options, index uint64) error {
+	return editStaged(dir, opts, func(db *pebble.DB, st *state) error {
+		if st.desc.ID != opts.ID {
+			return errorf("Install", graph.KindInvalid, "the snapshot is of shard %d, not %d",
+				st.desc.ID, opts.ID)
+		}
+		return errors.Join(db.Set(keyBase, encodeU64(max(index, st.applied.index)), pebble.NoSync),
+			db.Set(keyIncarnation, encodeU64(opts.Incarnation), pebble.NoSync))
+	})
+}
+
+// editStaged opens a staged store, lets edit change it, and flushes it.
+func editStaged(dir string, opts *Options, edit func(*pebble.DB, *state) error) error {
 	// What is wrong with it must not end the process, and its blocks not enter the cache.
 	own := *opts
 	own.Shared = nil
@@ -136,13 +150,10 @@ func adopt(dir string, opts *Options, index uint64) error {
 	case err != nil:
 	case st == nil:
 		err = errorf("Install", graph.KindCorrupt, "the snapshot has no state of a shard")
-	case st.desc.ID != opts.ID:
-		err = errorf("Install", graph.KindInvalid, "the snapshot is of shard %d, not %d",
-			st.desc.ID, opts.ID)
 	default:
-		base := max(index, st.applied.index)
-		err = errors.Join(db.Set(keyBase, encodeU64(base), pebble.NoSync),
-			db.Set(keyIncarnation, encodeU64(opts.Incarnation), pebble.NoSync), db.Flush())
+		if err = edit(db, st); err == nil {
+			err = db.Flush()
+		}
 	}
 	return errors.Join(err, db.Close())
 }

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/shard/disk"
 )
 
 const (
@@ -29,8 +31,18 @@ func newComparer() *pebble.Comparer {
 	c.Name = comparerName
 	c.Split = splitKey
 	c.FormatKey = func(key []byte) fmt.Formatter { return formatKey(key) }
-	c.ImmediateSuccessor = nil // range keys are not used
+	c.ImmediateSuccessor = nextPrefix
 	return &c
+}
+
+// nextPrefix appends the first key after all keys with a prefix. The engine needs it to read beside
+// the range deletions of a split.
+func nextPrefix(dst, prefix []byte) []byte {
+	longer := append(slices.Clip(prefix), 0)
+	if splitKey(longer) == len(prefix) { // the added byte is a suffix
+		return append(dst, disk.Successor(prefix)...)
+	}
+	return append(dst, longer...)
 }
 
 // splitKey returns the length of the prefix; it is total.
@@ -148,6 +160,8 @@ var (
 	keyGC          = metaKey('g')
 	keyKinds       = metaKey('k')
 	keyIncarnation = metaKey('n')
+	keyDerived     = metaKey('o')
+	keyFrozen      = metaKey('z')
 	prefixImport   = metaKey('i')
 	prefixSlot     = metaKey('s')
 	prefixPending  = metaKey('t')

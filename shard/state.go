@@ -32,6 +32,8 @@ type state struct {
 	base        uint64
 	incarnation uint64
 	desc        Descriptor
+	derived     uint64 // index at which a split or merge made the shard; zero: it was founded
+	frozen      uint64 // index of the freeze; zero: it takes writes
 	gc          mvcc.State
 	imports     map[graph.Timestamp]*importState
 	slots       map[graph.Slot]*slotState
@@ -107,7 +109,7 @@ func (st *state) load(key, v []byte) error {
 	if len(key) < 2 {
 		return bad
 	}
-	want := map[byte]int{'a': 16, 'b': 8, 'f': 1, 'n': 8, 's': 24}[key[1]]
+	want := map[byte]int{'a': 16, 'b': 8, 'f': 1, 'n': 8, 'o': 8, 's': 24, 'z': 8}[key[1]]
 	if want != 0 && len(v) != want {
 		return bad
 	}
@@ -144,6 +146,10 @@ func (st *state) load(key, v []byte) error {
 		st.kinds = decodeKinds(v)
 	case 'n':
 		st.incarnation = binary.BigEndian.Uint64(v)
+	case 'o':
+		st.derived = binary.BigEndian.Uint64(v)
+	case 'z':
+		st.frozen = binary.BigEndian.Uint64(v)
 	case 's':
 		if len(key) != 4 {
 			return bad

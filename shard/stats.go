@@ -12,6 +12,7 @@ type Stats struct {
 	AppliedTerm uint64
 	Base        uint64
 	Incarnation uint64
+	Frozen      uint64 // index of the freeze; zero: the shard takes writes
 	Safepoint   graph.Timestamp
 	Watermark   graph.Timestamp
 	Imports     int // whose state is kept
@@ -19,7 +20,7 @@ type Stats struct {
 	// Due is the first safepoint at which a pass of GC would find something that no pass has seen
 	// to its end; zero: there is nothing, but for what a pin held that is gone.
 	Due  graph.Timestamp
-	Rows map[byte]int64    // physical rows per kind, all versions; do not change
+	Rows map[byte]int64    // physical rows per kind, too many after a split; do not change
 	Pins []graph.Timestamp // below the safepoint, still readable; do not change
 	// Pending is how many transactions are prepared here and not resolved, MinPrepare the lowest of
 	// their timestamps: commits above it are to come.
@@ -33,7 +34,7 @@ func (s *Shard) publish() {
 	sum := &Stats{Descriptor: st.desc, Applied: st.applied.index, AppliedTerm: st.applied.term,
 		Base: st.base, Incarnation: st.incarnation, Safepoint: st.gc.Safepoint,
 		Watermark: st.gc.Watermark, Imports: len(st.imports), Rows: make(map[byte]int64, 8),
-		Pins: st.gc.Pins, Pending: len(st.pending), Due: st.gc.Changed[0]}
+		Pins: st.gc.Pins, Pending: len(st.pending), Due: st.gc.Changed[0], Frozen: st.frozen}
 	for k, n := range st.kinds {
 		sum.Rows[k] = n
 	}

@@ -347,7 +347,8 @@ func (a *applier) setRecord(id graph.TxnID, old, next *graph.TxnRecord) error {
 	a.st.gc.Touch(max(next.Start, next.Commit))
 	a.touched = true
 	if next.Resolved {
-		if _, had := a.st.pending[id]; !had {
+		// After a merge, another attempt of the transaction may be prepared under another anchor.
+		if a.st.pending[id] == nil || a.st.derived != 0 && (old == nil || old.Resolved) {
 			return nil
 		}
 		delete(a.st.pending, id)

@@ -22,16 +22,16 @@ func (c Cell) String() string { return c.Workload + "/" + c.Nemesis }
 // matrix says which cells there are: N by night, C in the rotation too. Columns are nemeses; a
 // wiped node loses what a replaced replica does, of all shards at once, so two workloads do for it.
 const matrix = `
-     none kill pause partition power stall nospace rot transfer all wipe upgrade
-W1   C    N    C     C         N     N     N       N   N        N   -    N
-W2   N    C    N     N         C     C     C       C   N        N   N    N
-W3   N    N    N     N         N     N     N       N   C        C   -    -
-W5   N    C    N     C         N     N     N       N   N        C   -    -
-W6   C    N    N     N         N     N     N       N   N        N   -    -
-W7   N    C    N     N         N     N     N       N   C        N   N    N
-W8   N    N    C     N         N     N     N       N   N        N   -    -
-W9   C    N    N     N         N     N     N       N   N        N   -    -
-W10  N    C    N     N         N     N     N       N   N        N   N    -
+     none kill pause partition power stall nospace rot transfer all wipe upgrade reshard
+W1   C    N    C     C         N     N     N       N   N        N   -    N       N
+W2   N    C    N     N         C     C     C       C   N        N   N    N       N
+W3   N    N    N     N         N     N     N       N   C        C   -    -       N
+W5   N    C    N     C         N     N     N       N   N        C   -    -       N
+W6   C    N    N     N         N     N     N       N   N        N   -    -       N
+W7   N    C    N     N         N     N     N       N   C        N   N    N       N
+W8   N    N    C     N         N     N     N       N   N        N   -    -       N
+W9   C    N    N     N         N     N     N       N   N        N   -    -       N
+W10  N    C    N     N         N     N     N       N   N        N   N    -       N
 `
 
 // Cells lists the matrix.

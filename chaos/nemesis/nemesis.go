@@ -84,6 +84,7 @@ func table() []kind {
 	return append(kinds, all, kind{name: "wipe", classes: [][]variant{of(wipeOne)}},
 		kind{name: Upgrade,
 			classes: [][]variant{of(upgradeOne), of(upgradeKilledLeader), of(upgradeAll)}},
+		kind{name: "reshard", classes: [][]variant{of(reshard)}},
 		kind{name: "kill-all", rounds: true, classes: [][]variant{of(killAll)}},
 		kind{name: "power-all", rounds: true, disks: true, classes: [][]variant{of(powerAll)}},
 		kind{name: "rot-bits", rounds: true, classes: [][]variant{of(rotBits)}})

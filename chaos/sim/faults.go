@@ -61,7 +61,9 @@ func faults() []fault {
 
 // kinds lists the faults that the plan allows.
 func (p *Plan) kinds() []fault {
-	return slices.DeleteFunc(faults(), func(f fault) bool { return p.Only != "" && p.Only != f.kind })
+	return slices.DeleteFunc(faults(), func(f fault) bool {
+		return p.Only != "" && p.Only != reshardFault && p.Only != f.kind
+	})
 }
 
 // cutSome makes a fault of directions that are cut.

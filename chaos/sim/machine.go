@@ -68,7 +68,8 @@ func (m *machine) options(fs raftlog.FS) node.Options {
 	w := m.world
 	o := node.Options{DataDir: dataDir, ClusterName: "sim", Logger: w.logger(m.name),
 		ListenClient: m.name + ":7600", ListenPeer: m.name + ":7601", ListenOps: m.name + ":7603",
-		ListenGossip: m.name + ":7602", CacheSize: 8 << 20, Retention: time.Hour, Version: "sim",
+		ListenGossip: m.name + ":7602", CacheSize: 8 << 20, Version: "sim",
+		Retention:    w.plan.retention(),
 		Founding:     settings.Founding{BootstrapExpect: len(w.machines), Shards: w.plan.Shards},
 		Certificates: settings.Certificates{Insecure: true}}
 	o.Place.Host = host.Host{FS: fs, Now: m.clock.now, Pledges: m,

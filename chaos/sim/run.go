@@ -158,10 +158,12 @@ func (w *world) traffic(ctx context.Context, works []*work) error {
 	}
 	_ = sleep(ctx, w.plan.Clean)
 	w.rec.Phase(history.Faults)
+	endReshard := w.reshard(ctx)
 	w.rage(ctx, rand.New(rand.NewPCG(w.plan.Seed, 4)), w.began.Add(w.plan.Faults))
 	for _, m := range w.machines {
 		w.bring(m)
 	}
+	endReshard()
 	w.rec.Phase(history.Healed)
 	heal, cancel := context.WithTimeout(ctx, healWithin)
 	defer cancel()

@@ -115,7 +115,8 @@ func (a *app) shardCommand() *cobra.Command {
 		}}
 	list.Flags().BoolVar(&digests, "digests", false, "include each replica's digest")
 	return noun("shard", "Inspect and manage shards", list, a.verifyCommand(),
-		a.replicaCommand(), a.leaderCommand(), a.shardMoveCommand())
+		a.replicaCommand(), a.leaderCommand(), a.shardMoveCommand(), a.shardSplitCommand(),
+		a.shardMergeCommand())
 }
 
 const shownNodeID = 8

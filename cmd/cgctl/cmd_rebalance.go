@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,17 +60,27 @@ func (a *app) rebalanceSetCommand() *cobra.Command {
 			req.DeadAfterSeconds = uint32(min(max(d/time.Second, 0), math.MaxUint32))
 			return err
 		})
+	f.Func("split-size", "`size` above which a shard is split, or off", func(text string) (err error) {
+		if strings.EqualFold(text, "off") {
+			req.SplitSize = -1
+			return nil
+		}
+		if req.SplitSize, err = units.ParseSize(text); err == nil && req.SplitSize <= 0 {
+			return errors.New("it must be positive, or off")
+		}
+		return err
+	})
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		values := map[string]uint32{"replication-factor": req.ReplicationFactor,
 			"max-moves": req.MaxMoves, "dead-after": req.DeadAfterSeconds}
-		given := false
+		given := req.SplitSize != 0
 		for name, value := range values {
 			if given = given || value > 0; f.Changed(name) && value == 0 {
 				return invalid("--%s is too small", name)
 			}
 		}
 		if !given {
-			return invalid("give --replication-factor, --max-moves or --dead-after")
+			return invalid("give --replication-factor, --max-moves, --dead-after or --split-size")
 		}
 		return nil
 	}

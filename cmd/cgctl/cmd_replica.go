@@ -182,6 +182,8 @@ func changeName(o *adminv1.Operator) string {
 		group = "shard " + strconv.FormatUint(o.GetShardId(), 10)
 	}
 	switch {
+	case o.GetReshard() != nil:
+		return reshardName(o.GetReshard())
 	case from == "":
 		return group + ": add " + to
 	case to == "":

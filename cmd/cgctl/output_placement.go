@@ -13,9 +13,13 @@ func (a *app) printPlacement(p *adminv1.Placement, of func(*adminv1.Placement) *
 	if err := a.print(p, func() *table { return of(p) }); err != nil {
 		return err
 	}
-	a.note("%s; mode %s, replication factor %d, %d moves at a time, dead after %s", remainingWork(p),
-		p.GetMode(), p.GetReplicationFactor(), p.GetMaxMoves(),
-		time.Duration(p.GetDeadAfterSeconds())*time.Second)
+	split := "off"
+	if size := p.GetSplitSize(); size > 0 {
+		split = bytesText(uint64(size))
+	}
+	a.note("%s; mode %s, replication factor %d, %d moves at a time, dead after %s, split size %s",
+		remainingWork(p), p.GetMode(), p.GetReplicationFactor(), p.GetMaxMoves(),
+		time.Duration(p.GetDeadAfterSeconds())*time.Second, split)
 	if pinned := p.GetPinnedShards(); len(pinned) > 0 {
 		a.note("pinned until `cgctl rebalance run --unpin`: %s", groupLabels(pinned))
 	}
@@ -51,7 +55,11 @@ func remainingWork(p *adminv1.Placement) string {
 func stepTable(p *adminv1.Placement) *table {
 	t := newTable("GROUP", "FROM", "TO", "SIZE", "STATE", "REASON", "WAITING FOR").numbers(3)
 	for _, s := range p.GetSteps() {
-		t.add(groupLabel(s.GetShardId()), shortNode(s.GetFromNodeId()), shortNode(s.GetToNodeId()),
+		label := groupLabel(s.GetShardId())
+		if s.GetReshard() != nil {
+			label = reshardName(s.GetReshard())
+		}
+		t.add(label, shortNode(s.GetFromNodeId()), shortNode(s.GetToNodeId()),
 			bytesText(s.GetBytes()), cmp.Or(s.GetOperator().GetStep(), "planned"),
 			cmp.Or(s.GetReason(), "requested"), s.GetOperator().GetError())
 	}

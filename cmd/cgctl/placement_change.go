@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -60,26 +61,39 @@ func (a *app) awaitPlacement(ctx context.Context, c *codegraph.Client, change *p
 		}
 		p = next
 	}
-	if move := change.req.GetMove(); move != nil {
-		return moveOutcome(ctx, c, move.GetId())
+	if id := change.operator(); id != "" {
+		bar.end()
+		return a.operatorOutcome(ctx, c, id)
 	}
 	return nil
 }
 
-func moveOutcome(ctx context.Context, c *codegraph.Client, id string) error {
+// operator returns the id of the move, split or merge that the change starts, if any.
+func (change *placementChange) operator() string {
+	return cmp.Or(change.req.GetMove().GetId(), change.req.GetReshard().GetId())
+}
+
+func (a *app) operatorOutcome(ctx context.Context, c *codegraph.Client, id string) error {
 	op, err := c.Operation(ctx, "operations/operator-"+id)
-	if err == nil && op.GetError() != nil {
-		return graph.Errorf("", graph.KindConflict, "the move failed: %s", op.GetError().GetMessage())
+	if err != nil {
+		return err
 	}
-	return err
+	if op.GetError() != nil {
+		return graph.Errorf("", graph.KindConflict, "the change failed: %s", op.GetError().GetMessage())
+	}
+	var done adminv1.Operator
+	if op.GetMetadata().UnmarshalTo(&done) == nil {
+		a.note("done: %s", changeName(&done))
+	}
+	return nil
 }
 
 func (change *placementChange) done(p *adminv1.Placement) bool {
 	req := change.req
 	pending := func(s *adminv1.PlacementStep) bool {
 		switch {
-		case req.GetMove() != nil:
-			return s.GetOperator().GetId() == req.GetMove().GetId()
+		case change.operator() != "":
+			return s.GetOperator().GetId() == change.operator()
 		case req.GetMode() == "paused":
 			return s.GetOperator() != nil
 		case req.GetRole() == "drained", req.GetRole() == "leaving":
@@ -92,7 +106,7 @@ func (change *placementChange) done(p *adminv1.Placement) bool {
 			(req.GetRole() == "drained" && n.GetLeaders() > 0 ||
 				req.GetRole() == "leaving" && n.GetReplicas() > 0)
 	}
-	wholePlan := req.GetMove() == nil && req.GetRole() == "" && req.GetMode() != "paused"
+	wholePlan := change.operator() == "" && req.GetRole() == "" && req.GetMode() != "paused"
 	if p.GetStale() || wholePlan && p.GetBlocked() {
 		return false
 	}

@@ -162,7 +162,7 @@ const layers = `
 4 | chaos/history chaos/check             < chaos/toydb
 4 | chaos/history chaos/check             < chaos/report
 4 | codegraph graph api api/... internal/localcluster < chaos/rig
-4 | graph chaos/rig chaos/history         < chaos/nemesis
+4 | graph chaos/rig chaos/history chaos/workload < chaos/nemesis
 4 | codegraph graph api api/... chaos/history chaos/check < chaos/workload
 4 | codegraph graph api api/... chaos/history chaos/check chaos/report chaos/rig chaos/nemesis
     chaos/workload < chaos/cell

@@ -26,4 +26,6 @@ const (
 	StaleDocuments Bug = "stale-documents" // a deleted file stays in the search index
 
 	UnscopedInEdges Bug = "unscoped-in-edges" // a restricted reader sees all incoming edges
+	WriteFrozen     Bug = "write-frozen"      // a shard takes writes while it is being split or merged
+	MergeForgets    Bug = "merge-forgets"     // a merge loses the outcomes below one source's watermark
 )

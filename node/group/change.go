@@ -47,7 +47,7 @@ func (r *Replica) configure() bool {
 	if term == 0 || r.state.Stats().Descriptor.Epoch >= d.Epoch {
 		return true
 	}
-	next := shard.Descriptor{ID: d.ID, Epoch: d.Epoch, Slots: slotsOf(d)}
+	next := shard.Descriptor{ID: d.ID, Epoch: d.Epoch, Slots: d.Slots()}
 	f := r.raft.Apply(shard.EncodeConfigure(term, next), DataTimeouts.Heartbeat)
 	return until(r.stop, f) && r.state.Stats().Descriptor.Epoch >= d.Epoch
 }
@@ -69,6 +69,7 @@ func (r *Replica) Carry(ctx context.Context,
 }
 
 func (r *Replica) membership() *Membership {
-	return &Membership{Name: cluster.GroupName(r.id), Raft: r.raft, Leading: &r.leading,
-		Trans: r.trans, Silence: DataTimeouts.Heartbeat, Gave: func() { r.transfers.Add(1) }}
+	return &Membership{Name: cluster.GroupName(r.id), Raft: r.raft, Fence: r.fence,
+		Leading: &r.leading,
+		Trans:   r.trans, Silence: DataTimeouts.Heartbeat, Gave: func() { r.transfers.Add(1) }}
 }

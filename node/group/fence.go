@@ -24,6 +24,12 @@ type Fence struct {
 	name  string // of the group, for messages
 	fatal func(error)
 
+	// Set before Raft starts.
+	diverged  func(error) // told of ErrDiverged; fatal by default
+	committed uint64      // an index of the log that was committed before this generation
+
+	configured atomic.Uint64 // index of the last configuration that was applied or restored
+
 	group   atomic.Pointer[raft.Raft] // once it runs
 	calls   sync.RWMutex              // held shared by every call, exclusively by revoke
 	revoked atomic.Bool
@@ -48,7 +54,7 @@ const (
 
 // NewFence makes the fence of a new generation of a group. fatal ends the process.
 func NewFence(name string, fatal func(error)) *Fence {
-	return &Fence{name: name, fatal: fatal, inside: map[*call]struct{}{}}
+	return &Fence{name: name, fatal: fatal, diverged: fatal, inside: map[*call]struct{}{}}
 }
 
 // enter lets a call in until leave, or ends its goroutine.
@@ -219,6 +225,9 @@ func (l fencedLog) StoreLogs(logs []*raft.Log) error {
 func (l fencedLog) DeleteRange(from, to uint64) error {
 	l.fence.enter()
 	defer l.fence.leave()
+	if err := l.checkTruncation(from, to); err != nil {
+		return err
+	}
 	return l.LogStore.DeleteRange(from, to)
 }
 
@@ -229,6 +238,15 @@ func (f *Fence) Snapshots(s raft.SnapshotStore) raft.SnapshotStore { return watc
 type watchedStore struct {
 	raft.SnapshotStore
 	fence *Fence
+}
+
+// Open implements raft.SnapshotStore. Raft opens every snapshot that it restores.
+func (s watchedStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, body, err := s.SnapshotStore.Open(id)
+	if err == nil && meta.ConfigurationIndex > s.fence.configured.Load() {
+		s.fence.configured.Store(meta.ConfigurationIndex)
+	}
+	return meta, body, err
 }
 
 // Create implements raft.SnapshotStore.
@@ -292,6 +310,11 @@ func (m fencedFSM) ApplyBatch(logs []*raft.Log) []any {
 		m.before()
 	}
 	defer m.fence.begin("applying entries")()
+	for _, l := range logs {
+		if l.Type == raft.LogConfiguration {
+			m.fence.configured.Store(l.Index)
+		}
+	}
 	return m.fsm.ApplyBatch(logs)
 }
 

@@ -14,8 +14,9 @@ import (
 	"github.com/codegraphdb/codegraph/raftlog"
 )
 
-// What lies in a replica's directory beside its state.
+// What lies in a replica's directory.
 const (
+	stateDir     = "db"
 	snapshotsDir = "snapshots" // metadata of snapshots
 	incomingDir  = "incoming"  // files of a snapshot that is being received
 	lentPrefix   = "sending-"  // checkpoints that are being sent

@@ -19,17 +19,19 @@ type Stores interface {
 // write the same. It may be called again and again, whatever a crash cut off.
 func Found(conf *raft.Config, log Stores, snaps raft.SnapshotStore, trans raft.Transport,
 	founders []cluster.Replica) error {
-	var servers []raft.Server
-	for _, rep := range founders {
-		id := rep.ServerID()
-		servers = append(servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
-	}
-	err := raft.BootstrapCluster(conf, log, halfFounded{log}, snaps, trans,
-		raft.Configuration{Servers: servers})
+	err := raft.BootstrapCluster(conf, log, halfFounded{log}, snaps, trans, votersOf(founders))
 	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 		return fmt.Errorf("founding configuration: %w", err)
 	}
 	return nil
+}
+
+func votersOf(replicas []cluster.Replica) (c raft.Configuration) {
+	for _, rep := range replicas {
+		id := rep.ServerID()
+		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	}
+	return c
 }
 
 // halfFounded hides the term that the library writes right before the configuration. It takes a

@@ -70,7 +70,8 @@ func (g *Set) strays(p Placement) map[uint64]cluster.Replica {
 			continue
 		}
 		rep, ok, err := stored(g.deps.Logs, id)
-		if err == nil && ok && p.Standing(id, rep) == cluster.Dead {
+		abandoned := p.Map().Replaced(id) // perhaps while it was being derived
+		if err == nil && (ok || abandoned) && p.Standing(id, rep) == cluster.Dead {
 			out[id] = rep
 		}
 	}
@@ -82,7 +83,7 @@ func (g *Set) bury(p Placement) {
 	dead := g.strays(p)
 	g.mu.Lock()
 	for id, r := range g.open {
-		if p.Standing(id, r.self) == cluster.Dead {
+		if !g.burying[id] && p.Standing(id, r.self) == cluster.Dead {
 			dead[id] = r.self
 		}
 	}

@@ -18,6 +18,7 @@ const opCarry = "group.Carry"
 type Membership struct {
 	Name    string // of the group, for people
 	Raft    *raft.Raft
+	Fence   *Fence
 	Leading *Leadership
 	Trans   *transport.GroupTransport
 	Silence time.Duration // of a peer after which it does not count; twice that
@@ -51,18 +52,21 @@ func (m *Membership) Carry(ctx context.Context, o *cluster.Operator) error {
 	return err
 }
 
-// configuration are the servers of a group and the index of the entry that has them.
+// configuration are the servers of a group and the index of the entry that has them. The library
+// reports that index as 0, which would turn its compare-and-set off; the last applied one is taken
+// instead, so a change is refused while another one is not committed.
 type configuration struct {
 	servers []raft.Server
 	index   uint64
 }
 
 func (m *Membership) configuration() (configuration, error) {
+	index := m.Fence.configured.Load()
 	f := m.Raft.GetConfiguration()
 	if err := f.Error(); err != nil {
 		return configuration{}, err
 	}
-	return configuration{f.Configuration().Servers, f.Index()}, nil
+	return configuration{f.Configuration().Servers, index}, nil
 }
 
 func (c configuration) find(id raft.ServerID) (raft.Server, bool) {

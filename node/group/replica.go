@@ -87,10 +87,11 @@ func (r *Replica) run(d Deps) (*Replica, error) {
 		r.closeStores()
 		return nil, err
 	}
-	r.done.Add(3)
+	r.done.Add(4)
 	go r.watchLeadership()
 	go r.followMap()
 	go r.snapshotBySize()
+	go r.trim()
 	return r, nil
 }
 
@@ -106,14 +107,14 @@ func (r *Replica) openStores(d Deps) (err error) {
 	if err != nil {
 		return err
 	}
-	dir := d.Dir.Shard(id, "db")
+	dir := d.Dir.Shard(id, stateDir)
 	if _, serr := d.Dir.FS.Stat(dir); len(mark) > 0 && serr != nil {
 		return graph.Errorf(op, graph.KindCorrupt, "shard %d: its log is here but its state is gone: %w",
 			id, serr).WithRemedy("remove the whole data directory; the node joins as a new one")
 	}
 	opts := d.Shard
 	opts.FS = d.Dir.FS
-	opts.ID, opts.Epoch, opts.Slots = id, foundingEpoch, slotsOf(desc)
+	opts.ID, opts.Epoch, opts.Slots = id, foundingEpoch, desc.Slots()
 	opts.OnFatal = d.Fatal
 	if r.state == nil {
 		r.state, err = shard.Open(dir, opts)
@@ -180,15 +181,11 @@ func (r *Replica) checkLog() error {
 // foundingEpoch is the epoch of a shard whose replicas are the ones that it was founded with.
 const foundingEpoch = 1
 
-func slotsOf(d *cluster.Descriptor) shard.SlotRange {
-	return shard.SlotRange{Lo: uint16(d.Lo), Hi: uint16(d.Hi)}
-}
-
 // bootstrap writes the founding configuration. All founding replicas write the same one. A replica
 // that comes later, or late, writes none: it gets all from the leader, and does not vote before.
 func (r *Replica) bootstrap() error {
 	desc := r.desc.Load()
-	if desc.Epoch != foundingEpoch {
+	if desc.Epoch != foundingEpoch || len(desc.From) > 0 {
 		return nil
 	}
 	conf := DataTimeouts.Config(r.local, NewLogger(r.logger))
@@ -204,6 +201,7 @@ func (r *Replica) startRaft(d Deps) error {
 	conf.SnapshotInterval = time.Minute
 	conf.TrailingLogs = 64 // raftlog keeps more, by bytes
 	r.leading.Follow(conf)
+	r.fence.diverged, r.fence.committed = r.condemn, r.appliedFromLog()
 	var err error
 	log := r.fence.Log(r.log)
 	if d.wrapLog != nil {

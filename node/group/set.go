@@ -25,6 +25,8 @@ type Set struct {
 	deps    Deps
 	graves  graveyard
 	changed chan struct{}
+	ctx     context.Context // ends when the set is closed
+	cancel  context.CancelFunc
 
 	mu      sync.Mutex
 	open    map[uint64]*Replica
@@ -44,7 +46,9 @@ func NewSet(deps Deps) (*Set, error) {
 		return nil, err
 	}
 	deps.lender = checkpoints.NewLender(deps.Dir.FS, checkpoints.Limits{})
-	return &Set{deps: deps, open: map[uint64]*Replica{}, failed: map[uint64]error{},
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Set{deps: deps, ctx: ctx, cancel: cancel,
+		open: map[uint64]*Replica{}, failed: map[uint64]error{},
 		corrupt: map[uint64]Corruption{}, burying: map[uint64]bool{}, changed: make(chan struct{}, 1),
 		restarts: map[uint64]uint64{}, graves: graveyard{rows}}, nil
 }
@@ -79,7 +83,7 @@ func (g *Set) List() ([]*Replica, map[uint64]error) {
 func (g *Set) Reconcile(p Placement) {
 	g.bury(p)
 	m := p.Map()
-	for _, d := range m.Shards {
+	for _, d := range m.Hosted() {
 		rep, ok := placed(&d, g.deps.Self)
 		g.mu.Lock()
 		_, failed := g.failed[d.ID]
@@ -89,7 +93,11 @@ func (g *Set) Reconcile(p Placement) {
 		if r != nil {
 			r.adopt(d)
 		}
-		if !skip {
+		switch {
+		case skip:
+		case len(d.From) > 0:
+			g.startDerived(d, rep, m.Shard(d.ID) == nil && !m.Replaced(d.ID))
+		default:
 			g.start(d, rep)
 		}
 	}
@@ -129,11 +137,12 @@ func (g *Set) start(d cluster.Descriptor, rep cluster.Replica) {
 		return
 	}
 	_, corrupt := g.corrupt[d.ID] // found while it was opened
-	if !corrupt {
+	keep := !corrupt && !g.closing
+	if keep {
 		g.open[d.ID] = r
 	}
 	g.mu.Unlock()
-	if corrupt {
+	if !keep {
 		r.close()
 	}
 }
@@ -237,6 +246,7 @@ func (g *Set) Close() error {
 	g.mu.Lock()
 	g.closing = true
 	g.mu.Unlock()
+	g.cancel()
 	open, _ := g.List()
 	errs := make([]error, len(open))
 	var wg sync.WaitGroup

@@ -45,6 +45,7 @@ func (g *Group) membership() *group.Membership {
 		return nil
 	}
 	return &group.Membership{Name: cluster.GroupName(cluster.MetaShard), Raft: r.raft,
+		Fence:   r.pulse.Fence,
 		Leading: &r.leading, Trans: r.trans, Silence: group.MetaTimeouts.Heartbeat}
 }
 

@@ -34,6 +34,10 @@ type Cluster interface {
 	Carry(ctx context.Context, o *cluster.Operator, nodes []string) (last uint64, err error)
 	// Applied returns how far an operator's new replica has come.
 	Applied(ctx context.Context, o *cluster.Operator) (uint64, error)
+	// CarryIn has the leader of a source or target do the step of a split or merge.
+	CarryIn(ctx context.Context, o *cluster.Operator, shard uint64) (*peerv1.CarryStepResponse, error)
+	// Drain gives all nodes a moment to finish their transactions on an operator's sources.
+	Drain(ctx context.Context, o *cluster.Operator)
 }
 
 // errBehind marks the normal wait for a new replica to catch up.
@@ -41,6 +45,9 @@ var errBehind = errors.New("catching up")
 
 // Driver carries operators out.
 type Driver struct {
+	// RetiredFor is how long a replaced shard still serves the queries that began before.
+	RetiredFor time.Duration
+
 	state  *cluster.State
 	node   Cluster
 	logger *slog.Logger
@@ -71,6 +78,7 @@ func (d *Driver) Run(ctx context.Context) {
 		open := map[string]bool{}
 		if d.node.Leads() {
 			d.repair(ctx)
+			d.dropRetired(ctx)
 			list, _ := d.state.Snapshot().Operators()
 			for _, o := range list {
 				open[o.ID] = true
@@ -95,11 +103,15 @@ func (d *Driver) operate(ctx context.Context, id string) {
 	if !ok || o.Step == cluster.StepDone {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, stepWithin)
+	soon, cancel := context.WithTimeout(ctx, stepWithin)
 	defer cancel()
-	err := d.step(ctx, o)
-	if err == nil {
-		err = d.node.Propose(ctx, &cluster.AdvanceOperator{ID: o.ID, Step: o.Step,
+	var err error
+	if o.Reshards() {
+		if err = d.reshard(soon, id); err != nil {
+			d.cancelOverdue(ctx, id, err)
+		}
+	} else if err = d.step(soon, o); err == nil {
+		err = d.node.Propose(soon, &cluster.AdvanceOperator{ID: o.ID, Step: o.Step,
 			NowMillis: time.Now().UnixMilli()})
 	}
 	if d.tell(o.ID, err) {
@@ -144,13 +156,15 @@ func (d *Driver) step(ctx context.Context, o *cluster.Operator) error {
 
 // Caller makes the request that has a group's leader do an operator's step.
 func Caller(o *cluster.Operator) *peerv1.CarryStepRequest {
-	return &peerv1.CarryStepRequest{OperatorId: o.ID, ShardId: o.Shard, Step: string(o.Step)}
+	return &peerv1.CarryStepRequest{OperatorId: o.ID, ShardId: o.Shard, Step: string(o.Step),
+		Reshard: o.Reshards()}
 }
 
 // Current returns the operator that a request names if it is still at the step.
 func Current(s *cluster.Snapshot, req *peerv1.CarryStepRequest) (*cluster.Operator, error) {
 	o, ok := s.Operator(req.GetOperatorId())
-	if !ok || o.Shard != req.GetShardId() || string(o.Step) != req.GetStep() {
+	if !ok || !slices.Contains(append(o.Sources(), o.Into...), req.GetShardId()) ||
+		string(o.Step) != req.GetStep() {
 		return nil, graph.Errorf("node.CarryStep", graph.KindConflict,
 			"operator %s is not at step %q any more", req.GetOperatorId(), req.GetStep())
 	}

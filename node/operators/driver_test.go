@@ -14,6 +14,7 @@ import (
 
 // fakeNode leads the meta group of a state. A step of the stuck shard lasts until its deadline.
 type fakeNode struct {
+	Cluster // for the methods of splits and merges
 	*state
 	mu    sync.Mutex
 	stuck uint64

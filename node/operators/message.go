@@ -24,6 +24,9 @@ func Out(o *cluster.Operator) *adminv1.Operator {
 		Step: string(o.Step), Cancelled: o.Cancelled, StartedMillis: o.StartedMillis,
 		ChangedMillis: o.ChangedMillis, Note: o.Note, Reason: o.Reason,
 		MetaGroup: o.Shard == cluster.MetaShard, Operation: Name(o.ID)}
+	if o.Reshards() {
+		out.Reshard = &adminv1.Reshard{SourceShardIds: o.Sources(), TargetShardIds: o.Into}
+	}
 	for change, kind := range Changes {
 		if kind == o.Kind {
 			out.Change = change

@@ -119,7 +119,11 @@ func Plan(s *cluster.Snapshot, corrupt []Corrupt, alive func(node string) bool) 
 	now := time.Now().UnixMilli()
 	var out []cluster.Command
 	for _, o := range open {
-		busy[o.Shard] = o
+		for _, id := range o.Sources() {
+			if o.Occupies(id) {
+				busy[id] = o
+			}
+		}
 		if isRepair(o) {
 			free--
 		}
@@ -143,6 +147,9 @@ func Plan(s *cluster.Snapshot, corrupt []Corrupt, alive func(node string) bool) 
 			Reason: "no replica since " + shorten(o.ID), NowMillis: now})
 	}
 	for _, c := range corrupt {
+		if s.Descriptor(c.Shard) == nil { // retired, or not in the map yet
+			continue
+		}
 		reason := "corrupt: " + shorten(c.Reason)
 		o := busy[c.Shard]
 		switch s.Standing(c.Shard, c.Replica) {
@@ -198,7 +205,8 @@ func unfinished(s *cluster.Snapshot) (out []*cluster.Operator) {
 	}
 	for _, o := range ended {
 		begun := o.New.Node != "" || o.Kind == cluster.AddReplica
-		if last[o.Shard] != o || !isRepair(o) || o.Cancelled == "" || !begun {
+		if last[o.Shard] != o || !isRepair(o) || o.Cancelled == "" || !begun ||
+			s.Descriptor(o.Shard) == nil {
 			continue
 		}
 		if _, there := s.Descriptor(o.Shard).Replica(o.Node); !there {

@@ -21,8 +21,10 @@ func (s *Survey) Commands(nowMillis int64) []cluster.Command {
 	open, _ := s.State.Operators()
 	out, busy, free := s.forgetNodes(), map[uint64]bool{}, policy.MaxMoves
 	for _, o := range open {
-		busy[o.Shard] = true
-		if s.quorate(o.Shard) { // a group that cannot progress does not hold up the others
+		for _, id := range o.Sources() {
+			busy[id] = busy[id] || o.Occupies(id)
+		}
+		if !o.Reshards() && s.quorate(o.Shard) { // a group that cannot progress does not hold up the others
 			free--
 		}
 		if s.abandoned(o) {
@@ -46,7 +48,11 @@ func (s *Survey) Commands(nowMillis int64) []cluster.Command {
 			out = append(out, s.operator(step, nowMillis))
 		}
 	}
-	if policy.Mode == cluster.RebalanceOnce && len(steps)+len(open) == 0 {
+	split := s.nextSplit(nowMillis)
+	if split != nil {
+		out = append(out, split)
+	}
+	if policy.Mode == cluster.RebalanceOnce && split == nil && len(steps)+len(open) == 0 {
 		out = append(out, &cluster.SetPolicy{Mode: cluster.RebalancePaused, IfMode: policy.Mode})
 	}
 	return out
@@ -103,6 +109,8 @@ func (s *Survey) Check(c cluster.Command) error {
 		if !s.quorate(c.Shard) {
 			return refusal("%s has no quorum", cluster.GroupName(c.Shard))
 		}
+	case *cluster.StartReshard:
+		return s.checkReshard(c)
 	case *cluster.SetPolicy:
 		if len(c.Nodes) > 0 && c.Role != cluster.RoleActive {
 			return s.checkStoppable(c)

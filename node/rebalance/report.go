@@ -19,16 +19,24 @@ func (s *Survey) Report(errors map[string]string) *adminv1.Placement {
 	out := &adminv1.Placement{Mode: string(policy.Mode), PinnedShards: policy.Pinned,
 		ReplicationFactor: uint32(s.State.ReplicationFactor()), MaxMoves: uint32(policy.MaxMoves),
 		DeadAfterSeconds: uint32(policy.DeadAfter / time.Second), Nodes: s.nodeReports(),
-		Problems: s.problems(&plan), Blocked: len(plan.Blocked) > 0 || plan.Deferred}
+		SplitSize: policy.SplitSize,
+		Problems:  s.problems(&plan), Blocked: len(plan.Blocked) > 0 || plan.Deferred}
 	open, _ := s.State.Operators()
 	for _, o := range open {
 		step := s.stepReport(placement.Step{Group: o.Shard, From: o.From, To: o.Node, Reason: o.Reason})
 		step.Operator = operators.Out(o)
 		step.Operator.Error = errors[o.ID]
+		if step.Reshard = step.Operator.GetReshard(); o.Reshards() {
+			step.Bytes = s.liveBytes(o.Sources()...)
+		}
 		out.Steps = append(out.Steps, step)
 	}
 	for _, step := range plan.Steps {
 		out.Steps = append(out.Steps, s.stepReport(step))
+	}
+	for _, id := range s.oversized() {
+		out.Steps = append(out.Steps, &adminv1.PlacementStep{ShardId: id, Reason: splitReason,
+			Bytes: s.liveBytes(id), Reshard: &adminv1.Reshard{SourceShardIds: []uint64{id}}})
 	}
 	return out
 }
@@ -87,6 +95,10 @@ func (s *Survey) problems(plan *placement.Result) (out []*adminv1.Problem) {
 			"`cgctl rebalance plan` shows the repairs")
 	}
 	for _, id := range s.State.Members() {
+		if shards := s.Reports[id].GetDivergedShards(); len(shards) > 0 {
+			add("node "+id+" has acknowledged writes that the leaders of "+GroupNames(shards)+" lack",
+				"copy its data directory; see \"Copied and rolled-back volumes\" in docs/operations.md")
+		}
 		switch n := s.node(id); {
 		case s.Reports[id].GetDiskFull():
 			add("node "+id+" refuses writes: its disk is full", "free space or add a node")

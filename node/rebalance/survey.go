@@ -112,7 +112,8 @@ func (s *Survey) Plan() placement.Result {
 	var groups []placement.Group
 	for _, d := range s.State.Groups() {
 		groups = append(groups, placement.Group{ID: d.ID, Bytes: int64(s.bytes(d.ID)),
-			Voters: s.futureVoters(&d), Pinned: slices.Contains(s.State.Policy().Pinned, d.ID)})
+			Voters: s.futureVoters(&d),
+			Pinned: slices.Contains(s.State.Policy().Pinned, d.ID) || s.resharding(d.ID)})
 	}
 	return placement.Plan(nodes, groups, s.State.ReplicationFactor())
 }

@@ -55,8 +55,9 @@ type Keeper struct {
 // kept is a topology with the replicas that it is of.
 type kept struct {
 	*topology.Topology
-	shards []graph.ShardRange
-	states map[uint64]*shard.Shard
+	shards  []graph.ShardRange
+	states  map[uint64]*shard.Shard
+	cutover graph.Timestamp // of the map; after another one, a shard here may be frozen
 }
 
 // New makes a keeper that has nothing yet.
@@ -117,7 +118,7 @@ func (k *Keeper) Run(ctx context.Context) {
 
 // replicas returns the shards that this node can read.
 func (k *Keeper) replicas(m cluster.Map) *kept {
-	t := &kept{states: map[uint64]*shard.Shard{}}
+	t := &kept{states: map[uint64]*shard.Shard{}, cutover: m.Cutover}
 	for i := range m.Shards {
 		d := &m.Shards[i]
 		if s := k.State(d.ID); s != nil {
@@ -130,7 +131,7 @@ func (k *Keeper) replicas(m cluster.Map) *kept {
 }
 
 func (t *kept) same(o *kept) bool {
-	if t == nil || !slices.Equal(t.shards, o.shards) {
+	if t == nil || t.cutover != o.cutover || !slices.Equal(t.shards, o.shards) {
 		return false
 	}
 	for id, s := range t.states {
@@ -151,6 +152,13 @@ func (k *Keeper) step(ctx context.Context) error {
 	t := k.now.Load()
 	if !t.same(found) {
 		found.Topology = topology.New(found.shards, k.Budget)
+		if t != nil {
+			found.Inherit(t.Topology, func(p *topology.Part) bool {
+				s := found.states[p.Shard()]
+				s.Watch(p)
+				return s == t.states[p.Shard()]
+			})
+		}
 		t = found
 		k.now.Store(t)
 	}
@@ -165,6 +173,9 @@ func (k *Keeper) step(ctx context.Context) error {
 		if !built {
 			missing++
 		}
+	}
+	if missing < len(t.Parts()) && len(k.Views.State.Snapshot().Imports()) == 0 {
+		calm = true // a few parts are worth building beside transactions
 	}
 	if touched == 0 && (missing == 0 || !calm) {
 		return nil
@@ -291,6 +302,9 @@ func (k *Keeper) refresh(ctx context.Context, t *kept, read *views.Read) error {
 
 // serves tells whether all replicas have applied what a read needs of them.
 func (k *Keeper) serves(t *kept, read *views.Read) bool {
+	if t.cutover != k.Views.State.Snapshot().Map().Cutover {
+		return false
+	}
 	for id, s := range t.states {
 		need := read.MinAppliedOf(id)
 		if read.By != views.Any {

@@ -25,4 +25,6 @@
 //	X5  An error of a step means that nobody knows; it is asked again, and only records answer.
 //	X6  The primary is resolved last, so that a record which is not final has somebody who will
 //	    finish: its coordinator, or the sweep of the leader of its shard.
+//	X7  A two-phase commit commits only with the parts that its primary has recorded. A split or
+//	    merge waits for those under way and holds new ones; one that it overtakes is aborted.
 package txns

@@ -25,7 +25,9 @@ type run struct {
 	primary graph.Slot
 	start   graph.Timestamp
 	parts   []txn.Part
-	main    int // the part of the primary
+	main    int      // the part of the primary
+	shards  []uint64 // of a two-phase commit that has begun; guarded by local.mu
+	moved   bool     // the shard of a one-phase commit was replaced
 
 	events chan func(*txn.Coordinator) []txn.Action
 	held   *txn.Request // the primary's resolution, which comes last
@@ -89,6 +91,13 @@ func (r *run) answer() {
 func (r *run) carry(part *graph.TxnPart) {
 	ctx, cancel := context.WithTimeout(r.local.ctx, driveFor)
 	defer cancel()
+	for r.drive(ctx, part); r.moved; r.drive(ctx, part) {
+		r.moved = false
+	}
+}
+
+// drive runs a coordinator until the transaction ends or has to be divided again.
+func (r *run) drive(ctx context.Context, part *graph.TxnPart) {
 	c, err := r.begin(ctx, part)
 	if err != nil {
 		r.failed = err
@@ -98,7 +107,7 @@ func (r *run) carry(part *graph.TxnPart) {
 	renew := time.NewTicker(r.local.ttl / 4)
 	defer renew.Stop()
 	r.act(ctx, c.Start())
-	for !c.Ended() {
+	for !c.Ended() && !r.moved {
 		select {
 		case event := <-r.events:
 			r.act(ctx, event(c))
@@ -119,8 +128,7 @@ func (r *run) carry(part *graph.TxnPart) {
 // begin splits the transaction. What runs across shards and is not the first try takes up where the
 // other one is.
 func (r *run) begin(ctx context.Context, part *graph.TxnPart) (*txn.Coordinator, error) {
-	var err error
-	if r.parts, err = txn.Split(part, r.local.cluster.Shards()); err != nil {
+	if err := r.split(ctx, part); err != nil {
 		return nil, err
 	}
 	if len(r.parts) == 0 {
@@ -177,8 +185,12 @@ func (r *run) act(ctx context.Context, actions []txn.Action) {
 
 func (r *run) send(ctx context.Context, req *txn.Request) {
 	r.local.tasks.Go(func() {
-		reply := r.step(ctx, req)
+		reply, gone := r.step(ctx, req)
 		r.event(ctx, func(c *txn.Coordinator) []txn.Action {
+			if gone {
+				r.moved = true
+				return nil
+			}
 			next := c.Step(reply)
 			if req.Op == txn.Resolve && !reply.Lost && req.Part != r.main {
 				if r.open--; r.open == 0 && r.held != nil {
@@ -215,12 +227,23 @@ func pause(ctx context.Context) {
 	}
 }
 
-// step sends a request and waits for what became of it.
-func (r *run) step(ctx context.Context, req *txn.Request) txn.Reply {
-	reply := txn.Reply{Op: req.Op, Part: req.Part}
+// step sends a request and waits for what became of it. gone says that a one-phase commit has to
+// be divided again.
+func (r *run) step(ctx context.Context, req *txn.Request) (reply txn.Reply, gone bool) {
+	reply = txn.Reply{Op: req.Op, Part: req.Part}
 	within, cancel := context.WithTimeout(ctx, stepFor)
 	defer cancel()
-	resp, err := r.local.cluster.Transact(within, r.request(req))
+	var resp *peerv1.TransactResponse
+	var err error
+	if req.Op == txn.OnePhase || req.Op == txn.Prepare {
+		resp, err = r.local.cluster.Transact(within, r.request(req))
+	} else { // records follow their slots into new shards
+		resp, err = r.local.ask(within, graph.Anchor(r.primary, r.parts[req.Part].Slots), r.request(req))
+	}
+	if moved(err) {
+		reply.Refused = r.errResharded()
+		return reply, req.Op == txn.OnePhase
+	}
 	var rec *graph.TxnRecord
 	if err == nil {
 		rec, err = decoded(resp)
@@ -230,10 +253,14 @@ func (r *run) step(ctx context.Context, req *txn.Request) txn.Reply {
 			"part", req.Part, "err", err)
 		pause(ctx)
 		reply.Lost = true
-		return reply
+		return reply, false
 	}
 	reply.Record, reply.Refused = recordOf(rec), refusal(resp)
-	return reply
+	if req.Op == txn.Prepare && req.Part == r.main && reply.Refused == nil &&
+		reply.Record.Status == txn.Pending && !r.samePartition(rec) {
+		reply.Refused = r.errResharded()
+	}
+	return reply, false
 }
 
 // request makes the bytes of a request.

@@ -38,6 +38,9 @@ func (l *Local) Latest(ctx context.Context, shard uint64, ids []graph.VertexID) 
 	}
 	for {
 		out, locks, err := ld.latest(ctx, ids)
+		if ld.rep.State().Stats().Frozen != 0 { // later writes may be in another shard
+			return nil, graph.Errorf(opStep, graph.KindUnavailable, "shard %d is frozen", shard)
+		}
 		if err != nil || len(locks) == 0 {
 			return out, err
 		}

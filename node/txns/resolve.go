@@ -125,7 +125,11 @@ func (l *Local) ask(ctx context.Context, slot graph.Slot, req *peerv1.TransactRe
 	for _, s := range l.cluster.Shards() {
 		if s.Slots.Has(slot) {
 			req.ShardId = s.ID
-			return l.cluster.Transact(ctx, req)
+			resp, err := l.cluster.Transact(ctx, req)
+			if moved(err) {
+				return l.ask(ctx, slot, req)
+			}
+			return resp, err
 		}
 	}
 	return nil, graph.Errorf(opStep, graph.KindUnavailable, "no shard has slot %d", slot)

@@ -122,6 +122,7 @@ func (ld *leader) decide(ctx context.Context, t *graph.Decide) (*peerv1.Transact
 
 func (ld *leader) resolve(ctx context.Context, t *graph.Resolve) (
 	*peerv1.TransactResponse, error) {
+	clip(t, ld.rep.State().Descriptor().Slots)
 	res, err := ld.inBackground(ctx, func() (shard.Result, error) {
 		res, _, err := ld.propose(func(epoch uint64) []byte {
 			return shard.EncodeResolve(ld.term, epoch, t)
@@ -130,6 +131,10 @@ func (ld *leader) resolve(ctx context.Context, t *graph.Resolve) (
 	})
 	if err != nil {
 		return nil, err
+	}
+	if res.Err != nil && preparedTooLate(t, res.Txn) {
+		return ld.resolve(ctx, &graph.Resolve{Txn: t.Txn, Primary: t.Primary, Slots: t.Slots,
+			Start: t.Start})
 	}
 	ld.forget(txn.ID(t.Txn))
 	return answered(res), nil

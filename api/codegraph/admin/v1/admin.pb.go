@@ -1312,7 +1312,9 @@ type Operator struct {
 	// Why the cluster started it by itself.
 	Reason string `protobuf:"bytes,13,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Its name among google.longrunning.Operations: operations/operator-<id>.
-	Operation     string `protobuf:"bytes,14,opt,name=operation,proto3" json:"operation,omitempty"`
+	Operation string `protobuf:"bytes,14,opt,name=operation,proto3" json:"operation,omitempty"`
+	// Set if it is a split or a merge, whose steps are check, drain, freeze, build, undo and done.
+	Reshard       *Reshard `protobuf:"bytes,15,opt,name=reshard,proto3" json:"reshard,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1445,6 +1447,68 @@ func (x *Operator) GetOperation() string {
 	return ""
 }
 
+func (x *Operator) GetReshard() *Reshard {
+	if x != nil {
+		return x.Reshard
+	}
+	return nil
+}
+
+// Reshard replaces shards by new ones.
+type Reshard struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One for a split, two for a merge.
+	SourceShardIds []uint64 `protobuf:"varint,1,rep,packed,name=source_shard_ids,json=sourceShardIds,proto3" json:"source_shard_ids,omitempty"`
+	// Known from the build step on.
+	TargetShardIds []uint64 `protobuf:"varint,2,rep,packed,name=target_shard_ids,json=targetShardIds,proto3" json:"target_shard_ids,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Reshard) Reset() {
+	*x = Reshard{}
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reshard) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reshard) ProtoMessage() {}
+
+func (x *Reshard) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reshard.ProtoReflect.Descriptor instead.
+func (*Reshard) Descriptor() ([]byte, []int) {
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Reshard) GetSourceShardIds() []uint64 {
+	if x != nil {
+		return x.SourceShardIds
+	}
+	return nil
+}
+
+func (x *Reshard) GetTargetShardIds() []uint64 {
+	if x != nil {
+		return x.TargetShardIds
+	}
+	return nil
+}
+
 // ChangeReplicasResponse is the operator as it has started.
 type ChangeReplicasResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1455,7 +1519,7 @@ type ChangeReplicasResponse struct {
 
 func (x *ChangeReplicasResponse) Reset() {
 	*x = ChangeReplicasResponse{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1467,7 +1531,7 @@ func (x *ChangeReplicasResponse) String() string {
 func (*ChangeReplicasResponse) ProtoMessage() {}
 
 func (x *ChangeReplicasResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1480,7 +1544,7 @@ func (x *ChangeReplicasResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeReplicasResponse.ProtoReflect.Descriptor instead.
 func (*ChangeReplicasResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{16}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ChangeReplicasResponse) GetOperator() *Operator {
@@ -1506,7 +1570,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1518,7 +1582,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1531,7 +1595,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{17}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TransferLeaderRequest) GetShardIds() []uint64 {
@@ -1577,7 +1641,7 @@ type LeaderTransfer struct {
 
 func (x *LeaderTransfer) Reset() {
 	*x = LeaderTransfer{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1589,7 +1653,7 @@ func (x *LeaderTransfer) String() string {
 func (*LeaderTransfer) ProtoMessage() {}
 
 func (x *LeaderTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1602,7 +1666,7 @@ func (x *LeaderTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderTransfer.ProtoReflect.Descriptor instead.
 func (*LeaderTransfer) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{18}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LeaderTransfer) GetShardId() uint64 {
@@ -1650,7 +1714,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1662,7 +1726,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1675,7 +1739,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{19}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *TransferLeaderResponse) GetTransfers() []*LeaderTransfer {
@@ -1695,7 +1759,7 @@ type ForgetNodeRequest struct {
 
 func (x *ForgetNodeRequest) Reset() {
 	*x = ForgetNodeRequest{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1707,7 +1771,7 @@ func (x *ForgetNodeRequest) String() string {
 func (*ForgetNodeRequest) ProtoMessage() {}
 
 func (x *ForgetNodeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1720,7 +1784,7 @@ func (x *ForgetNodeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetNodeRequest.ProtoReflect.Descriptor instead.
 func (*ForgetNodeRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{20}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ForgetNodeRequest) GetNodeId() string {
@@ -1739,7 +1803,7 @@ type ForgetNodeResponse struct {
 
 func (x *ForgetNodeResponse) Reset() {
 	*x = ForgetNodeResponse{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1751,7 +1815,7 @@ func (x *ForgetNodeResponse) String() string {
 func (*ForgetNodeResponse) ProtoMessage() {}
 
 func (x *ForgetNodeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +1828,7 @@ func (x *ForgetNodeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetNodeResponse.ProtoReflect.Descriptor instead.
 func (*ForgetNodeResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{21}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{22}
 }
 
 // VerifyShardsRequest names shards.
@@ -1779,7 +1843,7 @@ type VerifyShardsRequest struct {
 
 func (x *VerifyShardsRequest) Reset() {
 	*x = VerifyShardsRequest{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1855,7 @@ func (x *VerifyShardsRequest) String() string {
 func (*VerifyShardsRequest) ProtoMessage() {}
 
 func (x *VerifyShardsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1868,7 @@ func (x *VerifyShardsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyShardsRequest.ProtoReflect.Descriptor instead.
 func (*VerifyShardsRequest) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{22}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *VerifyShardsRequest) GetShardIds() []uint64 {
@@ -1838,7 +1902,7 @@ type VerifiedReplica struct {
 
 func (x *VerifiedReplica) Reset() {
 	*x = VerifiedReplica{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1850,7 +1914,7 @@ func (x *VerifiedReplica) String() string {
 func (*VerifiedReplica) ProtoMessage() {}
 
 func (x *VerifiedReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1863,7 +1927,7 @@ func (x *VerifiedReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedReplica.ProtoReflect.Descriptor instead.
 func (*VerifiedReplica) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{23}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *VerifiedReplica) GetNodeId() string {
@@ -1916,7 +1980,7 @@ type VerifiedShard struct {
 
 func (x *VerifiedShard) Reset() {
 	*x = VerifiedShard{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1928,7 +1992,7 @@ func (x *VerifiedShard) String() string {
 func (*VerifiedShard) ProtoMessage() {}
 
 func (x *VerifiedShard) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1941,7 +2005,7 @@ func (x *VerifiedShard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedShard.ProtoReflect.Descriptor instead.
 func (*VerifiedShard) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{24}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *VerifiedShard) GetShardId() uint64 {
@@ -1982,7 +2046,7 @@ type VerifyShardsResponse struct {
 
 func (x *VerifyShardsResponse) Reset() {
 	*x = VerifyShardsResponse{}
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2058,7 @@ func (x *VerifyShardsResponse) String() string {
 func (*VerifyShardsResponse) ProtoMessage() {}
 
 func (x *VerifyShardsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_codegraph_admin_v1_admin_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2071,7 @@ func (x *VerifyShardsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyShardsResponse.ProtoReflect.Descriptor instead.
 func (*VerifyShardsResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{25}
+	return file_codegraph_admin_v1_admin_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *VerifyShardsResponse) GetShards() []*VerifiedShard {
@@ -2131,7 +2195,7 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\ffrom_node_id\x18\x05 \x01(\tR\n" +
 	"fromNodeId\x12\x1d\n" +
 	"\n" +
-	"meta_group\x18\x06 \x01(\bR\tmetaGroup\"\xaa\x03\n" +
+	"meta_group\x18\x06 \x01(\bR\tmetaGroup\"\xe1\x03\n" +
 	"\bOperator\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x129\n" +
 	"\x06change\x18\x02 \x01(\x0e2!.codegraph.admin.v1.ReplicaChangeR\x06change\x12\x19\n" +
@@ -2149,7 +2213,11 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\n" +
 	"meta_group\x18\f \x01(\bR\tmetaGroup\x12\x16\n" +
 	"\x06reason\x18\r \x01(\tR\x06reason\x12\x1c\n" +
-	"\toperation\x18\x0e \x01(\tR\toperation\"R\n" +
+	"\toperation\x18\x0e \x01(\tR\toperation\x125\n" +
+	"\areshard\x18\x0f \x01(\v2\x1b.codegraph.admin.v1.ReshardR\areshard\"]\n" +
+	"\aReshard\x12(\n" +
+	"\x10source_shard_ids\x18\x01 \x03(\x04R\x0esourceShardIds\x12(\n" +
+	"\x10target_shard_ids\x18\x02 \x03(\x04R\x0etargetShardIds\"R\n" +
 	"\x16ChangeReplicasResponse\x128\n" +
 	"\boperator\x18\x01 \x01(\v2\x1c.codegraph.admin.v1.OperatorR\boperator\"\x80\x01\n" +
 	"\x15TransferLeaderRequest\x12\x1b\n" +
@@ -2218,7 +2286,7 @@ func file_codegraph_admin_v1_admin_proto_rawDescGZIP() []byte {
 }
 
 var file_codegraph_admin_v1_admin_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_codegraph_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_codegraph_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_codegraph_admin_v1_admin_proto_goTypes = []any{
 	(ReplicaChange)(0),               // 0: codegraph.admin.v1.ReplicaChange
 	(*StatusRequest)(nil),            // 1: codegraph.admin.v1.StatusRequest
@@ -2237,17 +2305,18 @@ var file_codegraph_admin_v1_admin_proto_goTypes = []any{
 	(*ListRepositoriesResponse)(nil), // 14: codegraph.admin.v1.ListRepositoriesResponse
 	(*ChangeReplicasRequest)(nil),    // 15: codegraph.admin.v1.ChangeReplicasRequest
 	(*Operator)(nil),                 // 16: codegraph.admin.v1.Operator
-	(*ChangeReplicasResponse)(nil),   // 17: codegraph.admin.v1.ChangeReplicasResponse
-	(*TransferLeaderRequest)(nil),    // 18: codegraph.admin.v1.TransferLeaderRequest
-	(*LeaderTransfer)(nil),           // 19: codegraph.admin.v1.LeaderTransfer
-	(*TransferLeaderResponse)(nil),   // 20: codegraph.admin.v1.TransferLeaderResponse
-	(*ForgetNodeRequest)(nil),        // 21: codegraph.admin.v1.ForgetNodeRequest
-	(*ForgetNodeResponse)(nil),       // 22: codegraph.admin.v1.ForgetNodeResponse
-	(*VerifyShardsRequest)(nil),      // 23: codegraph.admin.v1.VerifyShardsRequest
-	(*VerifiedReplica)(nil),          // 24: codegraph.admin.v1.VerifiedReplica
-	(*VerifiedShard)(nil),            // 25: codegraph.admin.v1.VerifiedShard
-	(*VerifyShardsResponse)(nil),     // 26: codegraph.admin.v1.VerifyShardsResponse
-	(*Source)(nil),                   // 27: codegraph.admin.v1.Source
+	(*Reshard)(nil),                  // 17: codegraph.admin.v1.Reshard
+	(*ChangeReplicasResponse)(nil),   // 18: codegraph.admin.v1.ChangeReplicasResponse
+	(*TransferLeaderRequest)(nil),    // 19: codegraph.admin.v1.TransferLeaderRequest
+	(*LeaderTransfer)(nil),           // 20: codegraph.admin.v1.LeaderTransfer
+	(*TransferLeaderResponse)(nil),   // 21: codegraph.admin.v1.TransferLeaderResponse
+	(*ForgetNodeRequest)(nil),        // 22: codegraph.admin.v1.ForgetNodeRequest
+	(*ForgetNodeResponse)(nil),       // 23: codegraph.admin.v1.ForgetNodeResponse
+	(*VerifyShardsRequest)(nil),      // 24: codegraph.admin.v1.VerifyShardsRequest
+	(*VerifiedReplica)(nil),          // 25: codegraph.admin.v1.VerifiedReplica
+	(*VerifiedShard)(nil),            // 26: codegraph.admin.v1.VerifiedShard
+	(*VerifyShardsResponse)(nil),     // 27: codegraph.admin.v1.VerifyShardsResponse
+	(*Source)(nil),                   // 28: codegraph.admin.v1.Source
 }
 var file_codegraph_admin_v1_admin_proto_depIdxs = []int32{
 	4,  // 0: codegraph.admin.v1.ListNodesResponse.nodes:type_name -> codegraph.admin.v1.Node
@@ -2255,35 +2324,36 @@ var file_codegraph_admin_v1_admin_proto_depIdxs = []int32{
 	8,  // 2: codegraph.admin.v1.ListShardsResponse.shards:type_name -> codegraph.admin.v1.ShardInfo
 	12, // 3: codegraph.admin.v1.Repository.inputs:type_name -> codegraph.admin.v1.RevisionInput
 	13, // 4: codegraph.admin.v1.Repository.foreign:type_name -> codegraph.admin.v1.ForeignPackage
-	27, // 5: codegraph.admin.v1.Repository.source:type_name -> codegraph.admin.v1.Source
+	28, // 5: codegraph.admin.v1.Repository.source:type_name -> codegraph.admin.v1.Source
 	11, // 6: codegraph.admin.v1.ListRepositoriesResponse.repositories:type_name -> codegraph.admin.v1.Repository
 	0,  // 7: codegraph.admin.v1.ChangeReplicasRequest.change:type_name -> codegraph.admin.v1.ReplicaChange
 	0,  // 8: codegraph.admin.v1.Operator.change:type_name -> codegraph.admin.v1.ReplicaChange
-	16, // 9: codegraph.admin.v1.ChangeReplicasResponse.operator:type_name -> codegraph.admin.v1.Operator
-	19, // 10: codegraph.admin.v1.TransferLeaderResponse.transfers:type_name -> codegraph.admin.v1.LeaderTransfer
-	24, // 11: codegraph.admin.v1.VerifiedShard.replicas:type_name -> codegraph.admin.v1.VerifiedReplica
-	25, // 12: codegraph.admin.v1.VerifyShardsResponse.shards:type_name -> codegraph.admin.v1.VerifiedShard
-	1,  // 13: codegraph.admin.v1.AdminService.Status:input_type -> codegraph.admin.v1.StatusRequest
-	3,  // 14: codegraph.admin.v1.AdminService.ListNodes:input_type -> codegraph.admin.v1.ListNodesRequest
-	6,  // 15: codegraph.admin.v1.AdminService.ListShards:input_type -> codegraph.admin.v1.ListShardsRequest
-	10, // 16: codegraph.admin.v1.AdminService.ListRepositories:input_type -> codegraph.admin.v1.ListRepositoriesRequest
-	15, // 17: codegraph.admin.v1.AdminService.ChangeReplicas:input_type -> codegraph.admin.v1.ChangeReplicasRequest
-	21, // 18: codegraph.admin.v1.AdminService.ForgetNode:input_type -> codegraph.admin.v1.ForgetNodeRequest
-	18, // 19: codegraph.admin.v1.AdminService.TransferLeader:input_type -> codegraph.admin.v1.TransferLeaderRequest
-	23, // 20: codegraph.admin.v1.AdminService.VerifyShards:input_type -> codegraph.admin.v1.VerifyShardsRequest
-	2,  // 21: codegraph.admin.v1.AdminService.Status:output_type -> codegraph.admin.v1.StatusResponse
-	5,  // 22: codegraph.admin.v1.AdminService.ListNodes:output_type -> codegraph.admin.v1.ListNodesResponse
-	9,  // 23: codegraph.admin.v1.AdminService.ListShards:output_type -> codegraph.admin.v1.ListShardsResponse
-	14, // 24: codegraph.admin.v1.AdminService.ListRepositories:output_type -> codegraph.admin.v1.ListRepositoriesResponse
-	17, // 25: codegraph.admin.v1.AdminService.ChangeReplicas:output_type -> codegraph.admin.v1.ChangeReplicasResponse
-	22, // 26: codegraph.admin.v1.AdminService.ForgetNode:output_type -> codegraph.admin.v1.ForgetNodeResponse
-	20, // 27: codegraph.admin.v1.AdminService.TransferLeader:output_type -> codegraph.admin.v1.TransferLeaderResponse
-	26, // 28: codegraph.admin.v1.AdminService.VerifyShards:output_type -> codegraph.admin.v1.VerifyShardsResponse
-	21, // [21:29] is the sub-list for method output_type
-	13, // [13:21] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	17, // 9: codegraph.admin.v1.Operator.reshard:type_name -> codegraph.admin.v1.Reshard
+	16, // 10: codegraph.admin.v1.ChangeReplicasResponse.operator:type_name -> codegraph.admin.v1.Operator
+	20, // 11: codegraph.admin.v1.TransferLeaderResponse.transfers:type_name -> codegraph.admin.v1.LeaderTransfer
+	25, // 12: codegraph.admin.v1.VerifiedShard.replicas:type_name -> codegraph.admin.v1.VerifiedReplica
+	26, // 13: codegraph.admin.v1.VerifyShardsResponse.shards:type_name -> codegraph.admin.v1.VerifiedShard
+	1,  // 14: codegraph.admin.v1.AdminService.Status:input_type -> codegraph.admin.v1.StatusRequest
+	3,  // 15: codegraph.admin.v1.AdminService.ListNodes:input_type -> codegraph.admin.v1.ListNodesRequest
+	6,  // 16: codegraph.admin.v1.AdminService.ListShards:input_type -> codegraph.admin.v1.ListShardsRequest
+	10, // 17: codegraph.admin.v1.AdminService.ListRepositories:input_type -> codegraph.admin.v1.ListRepositoriesRequest
+	15, // 18: codegraph.admin.v1.AdminService.ChangeReplicas:input_type -> codegraph.admin.v1.ChangeReplicasRequest
+	22, // 19: codegraph.admin.v1.AdminService.ForgetNode:input_type -> codegraph.admin.v1.ForgetNodeRequest
+	19, // 20: codegraph.admin.v1.AdminService.TransferLeader:input_type -> codegraph.admin.v1.TransferLeaderRequest
+	24, // 21: codegraph.admin.v1.AdminService.VerifyShards:input_type -> codegraph.admin.v1.VerifyShardsRequest
+	2,  // 22: codegraph.admin.v1.AdminService.Status:output_type -> codegraph.admin.v1.StatusResponse
+	5,  // 23: codegraph.admin.v1.AdminService.ListNodes:output_type -> codegraph.admin.v1.ListNodesResponse
+	9,  // 24: codegraph.admin.v1.AdminService.ListShards:output_type -> codegraph.admin.v1.ListShardsResponse
+	14, // 25: codegraph.admin.v1.AdminService.ListRepositories:output_type -> codegraph.admin.v1.ListRepositoriesResponse
+	18, // 26: codegraph.admin.v1.AdminService.ChangeReplicas:output_type -> codegraph.admin.v1.ChangeReplicasResponse
+	23, // 27: codegraph.admin.v1.AdminService.ForgetNode:output_type -> codegraph.admin.v1.ForgetNodeResponse
+	21, // 28: codegraph.admin.v1.AdminService.TransferLeader:output_type -> codegraph.admin.v1.TransferLeaderResponse
+	27, // 29: codegraph.admin.v1.AdminService.VerifyShards:output_type -> codegraph.admin.v1.VerifyShardsResponse
+	22, // [22:30] is the sub-list for method output_type
+	14, // [14:22] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_admin_v1_admin_proto_init() }
@@ -2298,7 +2368,7 @@ func file_codegraph_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_admin_v1_admin_proto_rawDesc), len(file_codegraph_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

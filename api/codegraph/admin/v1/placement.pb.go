@@ -131,7 +131,9 @@ type PlacementStep struct {
 	// Size of the shard on disk, if the step copies it.
 	Bytes uint64 `protobuf:"varint,6,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// Set once the step has started.
-	Operator      *Operator `protobuf:"bytes,7,opt,name=operator,proto3" json:"operator,omitempty"`
+	Operator *Operator `protobuf:"bytes,7,opt,name=operator,proto3" json:"operator,omitempty"`
+	// Set if the step is a split or a merge.
+	Reshard       *Reshard `protobuf:"bytes,8,opt,name=reshard,proto3" json:"reshard,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -215,6 +217,13 @@ func (x *PlacementStep) GetOperator() *Operator {
 	return nil
 }
 
+func (x *PlacementStep) GetReshard() *Reshard {
+	if x != nil {
+		return x.Reshard
+	}
+	return nil
+}
+
 // Problem is something that needs an administrator.
 type Problem struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -287,7 +296,9 @@ type Placement struct {
 	// The node could not confirm with the meta leader that it is up to date.
 	Stale bool `protobuf:"varint,10,opt,name=stale,proto3" json:"stale,omitempty"`
 	// Security risks, as in StatusResponse.
-	Warnings      []string `protobuf:"bytes,20,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,20,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// A shard with more bytes is split; -1 means never.
+	SplitSize     int64 `protobuf:"varint,11,opt,name=split_size,json=splitSize,proto3" json:"split_size,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -399,6 +410,13 @@ func (x *Placement) GetWarnings() []string {
 	return nil
 }
 
+func (x *Placement) GetSplitSize() int64 {
+	if x != nil {
+		return x.SplitSize
+	}
+	return 0
+}
+
 // GetPlacementRequest is empty.
 type GetPlacementRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -497,7 +515,11 @@ type UpdatePlacementRequest struct {
 	// Let the balancer move all pinned groups again.
 	Unpin bool `protobuf:"varint,8,opt,name=unpin,proto3" json:"unpin,omitempty"`
 	// Start this change; excludes all other fields but dry_run.
-	Move          *ChangeReplicasRequest `protobuf:"bytes,9,opt,name=move,proto3" json:"move,omitempty"`
+	Move *ChangeReplicasRequest `protobuf:"bytes,9,opt,name=move,proto3" json:"move,omitempty"`
+	// -1 means never.
+	SplitSize int64 `protobuf:"varint,10,opt,name=split_size,json=splitSize,proto3" json:"split_size,omitempty"`
+	// Start this split or merge; excludes all other fields but dry_run.
+	Reshard       *ReshardRequest `protobuf:"bytes,11,opt,name=reshard,proto3" json:"reshard,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -595,6 +617,74 @@ func (x *UpdatePlacementRequest) GetMove() *ChangeReplicasRequest {
 	return nil
 }
 
+func (x *UpdatePlacementRequest) GetSplitSize() int64 {
+	if x != nil {
+		return x.SplitSize
+	}
+	return 0
+}
+
+func (x *UpdatePlacementRequest) GetReshard() *ReshardRequest {
+	if x != nil {
+		return x.Reshard
+	}
+	return nil
+}
+
+// ReshardRequest splits one shard in two, or merges two neighbors.
+type ReshardRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Chosen by the caller; the same id starts nothing new.
+	Id            string   `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	ShardIds      []uint64 `protobuf:"varint,2,rep,packed,name=shard_ids,json=shardIds,proto3" json:"shard_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReshardRequest) Reset() {
+	*x = ReshardRequest{}
+	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReshardRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReshardRequest) ProtoMessage() {}
+
+func (x *ReshardRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReshardRequest.ProtoReflect.Descriptor instead.
+func (*ReshardRequest) Descriptor() ([]byte, []int) {
+	return file_codegraph_admin_v1_placement_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ReshardRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ReshardRequest) GetShardIds() []uint64 {
+	if x != nil {
+		return x.ShardIds
+	}
+	return nil
+}
+
 // UpdatePlacementResponse is the state after the change.
 type UpdatePlacementResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -605,7 +695,7 @@ type UpdatePlacementResponse struct {
 
 func (x *UpdatePlacementResponse) Reset() {
 	*x = UpdatePlacementResponse{}
-	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[7]
+	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -617,7 +707,7 @@ func (x *UpdatePlacementResponse) String() string {
 func (*UpdatePlacementResponse) ProtoMessage() {}
 
 func (x *UpdatePlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[7]
+	mi := &file_codegraph_admin_v1_placement_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -630,7 +720,7 @@ func (x *UpdatePlacementResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdatePlacementResponse.ProtoReflect.Descriptor instead.
 func (*UpdatePlacementResponse) Descriptor() ([]byte, []int) {
-	return file_codegraph_admin_v1_placement_proto_rawDescGZIP(), []int{7}
+	return file_codegraph_admin_v1_placement_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *UpdatePlacementResponse) GetPlacement() *Placement {
@@ -653,7 +743,7 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\breplicas\x18\x05 \x01(\rR\breplicas\x12\x18\n" +
 	"\aleaders\x18\x06 \x01(\rR\aleaders\x12\x19\n" +
 	"\x05bytes\x18\a \x01(\x04H\x00R\x05bytes\x88\x01\x01B\b\n" +
-	"\x06_bytes\"\xea\x01\n" +
+	"\x06_bytes\"\xa1\x02\n" +
 	"\rPlacementStep\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12 \n" +
 	"\ffrom_node_id\x18\x02 \x01(\tR\n" +
@@ -663,10 +753,11 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\x06leader\x18\x04 \x01(\bR\x06leader\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x14\n" +
 	"\x05bytes\x18\x06 \x01(\x04R\x05bytes\x128\n" +
-	"\boperator\x18\a \x01(\v2\x1c.codegraph.admin.v1.OperatorR\boperator\"5\n" +
+	"\boperator\x18\a \x01(\v2\x1c.codegraph.admin.v1.OperatorR\boperator\x125\n" +
+	"\areshard\x18\b \x01(\v2\x1b.codegraph.admin.v1.ReshardR\areshard\"5\n" +
 	"\aProblem\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x16\n" +
-	"\x06remedy\x18\x02 \x01(\tR\x06remedy\"\xb5\x03\n" +
+	"\x06remedy\x18\x02 \x01(\tR\x06remedy\"\xd4\x03\n" +
 	"\tPlacement\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12-\n" +
 	"\x12replication_factor\x18\x02 \x01(\rR\x11replicationFactor\x12,\n" +
@@ -679,10 +770,12 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\ablocked\x18\t \x01(\bR\ablocked\x12\x14\n" +
 	"\x05stale\x18\n" +
 	" \x01(\bR\x05stale\x12\x1a\n" +
-	"\bwarnings\x18\x14 \x03(\tR\bwarnings\"\x15\n" +
+	"\bwarnings\x18\x14 \x03(\tR\bwarnings\x12\x1d\n" +
+	"\n" +
+	"split_size\x18\v \x01(\x03R\tsplitSize\"\x15\n" +
 	"\x13GetPlacementRequest\"S\n" +
 	"\x14GetPlacementResponse\x12;\n" +
-	"\tplacement\x18\x01 \x01(\v2\x1d.codegraph.admin.v1.PlacementR\tplacement\"\xc3\x02\n" +
+	"\tplacement\x18\x01 \x01(\v2\x1d.codegraph.admin.v1.PlacementR\tplacement\"\xa0\x03\n" +
 	"\x16UpdatePlacementRequest\x12\x17\n" +
 	"\adry_run\x18\x01 \x01(\bR\x06dryRun\x12\x12\n" +
 	"\x04mode\x18\x02 \x01(\tR\x04mode\x12-\n" +
@@ -692,7 +785,14 @@ const file_codegraph_admin_v1_placement_proto_rawDesc = "" +
 	"\bnode_ids\x18\x06 \x03(\tR\anodeIds\x12\x12\n" +
 	"\x04role\x18\a \x01(\tR\x04role\x12\x14\n" +
 	"\x05unpin\x18\b \x01(\bR\x05unpin\x12=\n" +
-	"\x04move\x18\t \x01(\v2).codegraph.admin.v1.ChangeReplicasRequestR\x04move\"V\n" +
+	"\x04move\x18\t \x01(\v2).codegraph.admin.v1.ChangeReplicasRequestR\x04move\x12\x1d\n" +
+	"\n" +
+	"split_size\x18\n" +
+	" \x01(\x03R\tsplitSize\x12<\n" +
+	"\areshard\x18\v \x01(\v2\".codegraph.admin.v1.ReshardRequestR\areshard\"=\n" +
+	"\x0eReshardRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1b\n" +
+	"\tshard_ids\x18\x02 \x03(\x04R\bshardIds\"V\n" +
 	"\x17UpdatePlacementResponse\x12;\n" +
 	"\tplacement\x18\x01 \x01(\v2\x1d.codegraph.admin.v1.PlacementR\tplacement2\xe1\x01\n" +
 	"\x10PlacementService\x12a\n" +
@@ -711,7 +811,7 @@ func file_codegraph_admin_v1_placement_proto_rawDescGZIP() []byte {
 	return file_codegraph_admin_v1_placement_proto_rawDescData
 }
 
-var file_codegraph_admin_v1_placement_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_codegraph_admin_v1_placement_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_codegraph_admin_v1_placement_proto_goTypes = []any{
 	(*PlacementNode)(nil),           // 0: codegraph.admin.v1.PlacementNode
 	(*PlacementStep)(nil),           // 1: codegraph.admin.v1.PlacementStep
@@ -720,27 +820,31 @@ var file_codegraph_admin_v1_placement_proto_goTypes = []any{
 	(*GetPlacementRequest)(nil),     // 4: codegraph.admin.v1.GetPlacementRequest
 	(*GetPlacementResponse)(nil),    // 5: codegraph.admin.v1.GetPlacementResponse
 	(*UpdatePlacementRequest)(nil),  // 6: codegraph.admin.v1.UpdatePlacementRequest
-	(*UpdatePlacementResponse)(nil), // 7: codegraph.admin.v1.UpdatePlacementResponse
-	(*Operator)(nil),                // 8: codegraph.admin.v1.Operator
-	(*ChangeReplicasRequest)(nil),   // 9: codegraph.admin.v1.ChangeReplicasRequest
+	(*ReshardRequest)(nil),          // 7: codegraph.admin.v1.ReshardRequest
+	(*UpdatePlacementResponse)(nil), // 8: codegraph.admin.v1.UpdatePlacementResponse
+	(*Operator)(nil),                // 9: codegraph.admin.v1.Operator
+	(*Reshard)(nil),                 // 10: codegraph.admin.v1.Reshard
+	(*ChangeReplicasRequest)(nil),   // 11: codegraph.admin.v1.ChangeReplicasRequest
 }
 var file_codegraph_admin_v1_placement_proto_depIdxs = []int32{
-	8, // 0: codegraph.admin.v1.PlacementStep.operator:type_name -> codegraph.admin.v1.Operator
-	0, // 1: codegraph.admin.v1.Placement.nodes:type_name -> codegraph.admin.v1.PlacementNode
-	1, // 2: codegraph.admin.v1.Placement.steps:type_name -> codegraph.admin.v1.PlacementStep
-	2, // 3: codegraph.admin.v1.Placement.problems:type_name -> codegraph.admin.v1.Problem
-	3, // 4: codegraph.admin.v1.GetPlacementResponse.placement:type_name -> codegraph.admin.v1.Placement
-	9, // 5: codegraph.admin.v1.UpdatePlacementRequest.move:type_name -> codegraph.admin.v1.ChangeReplicasRequest
-	3, // 6: codegraph.admin.v1.UpdatePlacementResponse.placement:type_name -> codegraph.admin.v1.Placement
-	4, // 7: codegraph.admin.v1.PlacementService.GetPlacement:input_type -> codegraph.admin.v1.GetPlacementRequest
-	6, // 8: codegraph.admin.v1.PlacementService.UpdatePlacement:input_type -> codegraph.admin.v1.UpdatePlacementRequest
-	5, // 9: codegraph.admin.v1.PlacementService.GetPlacement:output_type -> codegraph.admin.v1.GetPlacementResponse
-	7, // 10: codegraph.admin.v1.PlacementService.UpdatePlacement:output_type -> codegraph.admin.v1.UpdatePlacementResponse
-	9, // [9:11] is the sub-list for method output_type
-	7, // [7:9] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	9,  // 0: codegraph.admin.v1.PlacementStep.operator:type_name -> codegraph.admin.v1.Operator
+	10, // 1: codegraph.admin.v1.PlacementStep.reshard:type_name -> codegraph.admin.v1.Reshard
+	0,  // 2: codegraph.admin.v1.Placement.nodes:type_name -> codegraph.admin.v1.PlacementNode
+	1,  // 3: codegraph.admin.v1.Placement.steps:type_name -> codegraph.admin.v1.PlacementStep
+	2,  // 4: codegraph.admin.v1.Placement.problems:type_name -> codegraph.admin.v1.Problem
+	3,  // 5: codegraph.admin.v1.GetPlacementResponse.placement:type_name -> codegraph.admin.v1.Placement
+	11, // 6: codegraph.admin.v1.UpdatePlacementRequest.move:type_name -> codegraph.admin.v1.ChangeReplicasRequest
+	7,  // 7: codegraph.admin.v1.UpdatePlacementRequest.reshard:type_name -> codegraph.admin.v1.ReshardRequest
+	3,  // 8: codegraph.admin.v1.UpdatePlacementResponse.placement:type_name -> codegraph.admin.v1.Placement
+	4,  // 9: codegraph.admin.v1.PlacementService.GetPlacement:input_type -> codegraph.admin.v1.GetPlacementRequest
+	6,  // 10: codegraph.admin.v1.PlacementService.UpdatePlacement:input_type -> codegraph.admin.v1.UpdatePlacementRequest
+	5,  // 11: codegraph.admin.v1.PlacementService.GetPlacement:output_type -> codegraph.admin.v1.GetPlacementResponse
+	8,  // 12: codegraph.admin.v1.PlacementService.UpdatePlacement:output_type -> codegraph.admin.v1.UpdatePlacementResponse
+	11, // [11:13] is the sub-list for method output_type
+	9,  // [9:11] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_codegraph_admin_v1_placement_proto_init() }
@@ -756,7 +860,7 @@ func file_codegraph_admin_v1_placement_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_codegraph_admin_v1_placement_proto_rawDesc), len(file_codegraph_admin_v1_placement_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -34,6 +34,8 @@ const (
 	ShardCommand_SHARD_COMMAND_OUTCOME ShardCommand = 2
 	// A step of a restore. It needs cluster version 2.
 	ShardCommand_SHARD_COMMAND_RESTORE ShardCommand = 3
+	// An empty entry, to learn an index after everything acknowledged.
+	ShardCommand_SHARD_COMMAND_BARRIER ShardCommand = 4
 )
 
 // Enum value maps for ShardCommand.
@@ -43,12 +45,14 @@ var (
 		1: "SHARD_COMMAND_BATCH",
 		2: "SHARD_COMMAND_OUTCOME",
 		3: "SHARD_COMMAND_RESTORE",
+		4: "SHARD_COMMAND_BARRIER",
 	}
 	ShardCommand_value = map[string]int32{
 		"SHARD_COMMAND_UNSPECIFIED": 0,
 		"SHARD_COMMAND_BATCH":       1,
 		"SHARD_COMMAND_OUTCOME":     2,
 		"SHARD_COMMAND_RESTORE":     3,
+		"SHARD_COMMAND_BARRIER":     4,
 	}
 )
 
@@ -1767,8 +1771,10 @@ type ReplicaState struct {
 	SlotsFilled        uint32                 `protobuf:"varint,9,opt,name=slots_filled,json=slotsFilled,proto3" json:"slots_filled,omitempty"`
 	DiskBytes          uint64                 `protobuf:"varint,10,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
 	SnapshotsInstalled uint64                 `protobuf:"varint,11,opt,name=snapshots_installed,json=snapshotsInstalled,proto3" json:"snapshots_installed,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Size of the shard's own rows in tables.
+	LiveBytes     uint64 `protobuf:"varint,12,opt,name=live_bytes,json=liveBytes,proto3" json:"live_bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReplicaState) Reset() {
@@ -1878,6 +1884,13 @@ func (x *ReplicaState) GetSnapshotsInstalled() uint64 {
 	return 0
 }
 
+func (x *ReplicaState) GetLiveBytes() uint64 {
+	if x != nil {
+		return x.LiveBytes
+	}
+	return 0
+}
+
 // ReplicaStatusResponse lists the replicas of a node.
 type ReplicaStatusResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1890,9 +1903,11 @@ type ReplicaStatusResponse struct {
 	// Instruction set of the vector kernels.
 	Simd string `protobuf:"bytes,6,opt,name=simd,proto3" json:"simd,omitempty"`
 	// Writes are refused for lack of space.
-	DiskFull      bool `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	DiskFull bool `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`
+	// Shards whose replica here has committed entries that the leader lacks.
+	DivergedShards []uint64 `protobuf:"varint,8,rep,packed,name=diverged_shards,json=divergedShards,proto3" json:"diverged_shards,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ReplicaStatusResponse) Reset() {
@@ -1972,6 +1987,13 @@ func (x *ReplicaStatusResponse) GetDiskFull() bool {
 		return x.DiskFull
 	}
 	return false
+}
+
+func (x *ReplicaStatusResponse) GetDivergedShards() []uint64 {
+	if x != nil {
+		return x.DivergedShards
+	}
+	return nil
 }
 
 // PledgeRequest proposes a cluster.
@@ -2409,7 +2431,7 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\x12\x16\n" +
 	"\x06remedy\x18\x04 \x01(\tR\x06remedy\"0\n" +
 	"\x14ReplicaStatusRequest\x12\x18\n" +
-	"\adigests\x18\x01 \x01(\bR\adigests\"\xce\x02\n" +
+	"\adigests\x18\x01 \x01(\bR\adigests\"\xed\x02\n" +
 	"\fReplicaState\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x16\n" +
@@ -2424,7 +2446,9 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\n" +
 	"disk_bytes\x18\n" +
 	" \x01(\x04R\tdiskBytes\x12/\n" +
-	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\"\x90\x02\n" +
+	"\x13snapshots_installed\x18\v \x01(\x04R\x12snapshotsInstalled\x12\x1d\n" +
+	"\n" +
+	"live_bytes\x18\f \x01(\x04R\tliveBytes\"\xb9\x02\n" +
 	"\x15ReplicaStatusResponse\x12;\n" +
 	"\breplicas\x18\x01 \x03(\v2\x1f.codegraph.peer.v1.ReplicaStateR\breplicas\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\x12&\n" +
@@ -2432,7 +2456,8 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\aversion\x18\x04 \x01(\tR\aversion\x12.\n" +
 	"\x13max_cluster_version\x18\x05 \x01(\rR\x11maxClusterVersion\x12\x12\n" +
 	"\x04simd\x18\x06 \x01(\tR\x04simd\x12\x1b\n" +
-	"\tdisk_full\x18\a \x01(\bR\bdiskFull\"\x86\x01\n" +
+	"\tdisk_full\x18\a \x01(\bR\bdiskFull\x12'\n" +
+	"\x0fdiverged_shards\x18\b \x03(\x04R\x0edivergedShards\"\x86\x01\n" +
 	"\rPledgeRequest\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12!\n" +
@@ -2450,12 +2475,13 @@ const file_codegraph_peer_v1_peer_proto_rawDesc = "" +
 	"\bgroup_id\x18\x01 \x01(\x04R\agroupId\x12\x17\n" +
 	"\anode_id\x18\x02 \x01(\tR\x06nodeId\"1\n" +
 	"\x16TransferLeaderResponse\x12\x17\n" +
-	"\anode_id\x18\x01 \x01(\tR\x06nodeId*|\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId*\x97\x01\n" +
 	"\fShardCommand\x12\x1d\n" +
 	"\x19SHARD_COMMAND_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13SHARD_COMMAND_BATCH\x10\x01\x12\x19\n" +
 	"\x15SHARD_COMMAND_OUTCOME\x10\x02\x12\x19\n" +
-	"\x15SHARD_COMMAND_RESTORE\x10\x03*\xe5\x01\n" +
+	"\x15SHARD_COMMAND_RESTORE\x10\x03\x12\x19\n" +
+	"\x15SHARD_COMMAND_BARRIER\x10\x04*\xe5\x01\n" +
 	"\x0fTransactionStep\x12 \n" +
 	"\x1cTRANSACTION_STEP_UNSPECIFIED\x10\x00\x12\x1e\n" +
 	"\x1aTRANSACTION_STEP_ONE_PHASE\x10\x01\x12\x1c\n" +

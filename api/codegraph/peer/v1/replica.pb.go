@@ -26,8 +26,10 @@ type CarryStepRequest struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	OperatorId string                 `protobuf:"bytes,1,opt,name=operator_id,json=operatorId,proto3" json:"operator_id,omitempty"`
 	// Zero is the meta group.
-	ShardId       uint64 `protobuf:"varint,2,opt,name=shard_id,json=shardId,proto3" json:"shard_id,omitempty"`
-	Step          string `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
+	ShardId uint64 `protobuf:"varint,2,opt,name=shard_id,json=shardId,proto3" json:"shard_id,omitempty"`
+	Step    string `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
+	// The operator is a split or a merge, and shard_id one of its sources or targets.
+	Reshard       bool `protobuf:"varint,4,opt,name=reshard,proto3" json:"reshard,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -83,10 +85,21 @@ func (x *CarryStepRequest) GetStep() string {
 	return ""
 }
 
+func (x *CarryStepRequest) GetReshard() bool {
+	if x != nil {
+		return x.Reshard
+	}
+	return false
+}
+
 // CarryStepResponse tells how far the shard's log goes.
 type CarryStepResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	LastIndex     uint64                 `protobuf:"varint,1,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	LastIndex uint64                 `protobuf:"varint,1,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	// Of the check step of a split: the first slot of the upper half.
+	CutSlot uint32 `protobuf:"varint,2,opt,name=cut_slot,json=cutSlot,proto3" json:"cut_slot,omitempty"`
+	// Of the freeze step: the index at which the shard is frozen.
+	FrozenIndex   uint64 `protobuf:"varint,3,opt,name=frozen_index,json=frozenIndex,proto3" json:"frozen_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -124,6 +137,20 @@ func (*CarryStepResponse) Descriptor() ([]byte, []int) {
 func (x *CarryStepResponse) GetLastIndex() uint64 {
 	if x != nil {
 		return x.LastIndex
+	}
+	return 0
+}
+
+func (x *CarryStepResponse) GetCutSlot() uint32 {
+	if x != nil {
+		return x.CutSlot
+	}
+	return 0
+}
+
+func (x *CarryStepResponse) GetFrozenIndex() uint64 {
+	if x != nil {
+		return x.FrozenIndex
 	}
 	return 0
 }
@@ -318,9 +345,11 @@ func (x *EnrolResponse) GetIncarnation() uint64 {
 	return 0
 }
 
-// MetaStatusRequest is empty.
+// MetaStatusRequest asks the receiver about itself.
 type MetaStatusRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Ask this node instead, at the address that the receiver knows for it.
+	RelayTo       string `protobuf:"bytes,1,opt,name=relay_to,json=relayTo,proto3" json:"relay_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -355,14 +384,24 @@ func (*MetaStatusRequest) Descriptor() ([]byte, []int) {
 	return file_codegraph_peer_v1_replica_proto_rawDescGZIP(), []int{6}
 }
 
+func (x *MetaStatusRequest) GetRelayTo() string {
+	if x != nil {
+		return x.RelayTo
+	}
+	return ""
+}
+
 // MetaStatusResponse is a replica of the meta group.
 type MetaStatusResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	// Zero: there is none.
-	Incarnation   uint64 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
-	LastIndex     uint64 `protobuf:"varint,3,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
-	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	Incarnation  uint64 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	LastIndex    uint64 `protobuf:"varint,3,opt,name=last_index,json=lastIndex,proto3" json:"last_index,omitempty"`
+	AppliedIndex uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// Differs between any two processes.
+	ProcessId     string `protobuf:"bytes,5,opt,name=process_id,json=processId,proto3" json:"process_id,omitempty"`
+	PeerAddress   string `protobuf:"bytes,6,opt,name=peer_address,json=peerAddress,proto3" json:"peer_address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -423,6 +462,20 @@ func (x *MetaStatusResponse) GetAppliedIndex() uint64 {
 		return x.AppliedIndex
 	}
 	return 0
+}
+
+func (x *MetaStatusResponse) GetProcessId() string {
+	if x != nil {
+		return x.ProcessId
+	}
+	return ""
+}
+
+func (x *MetaStatusResponse) GetPeerAddress() string {
+	if x != nil {
+		return x.PeerAddress
+	}
+	return ""
 }
 
 // CorruptReplica is a replica whose stored bytes are not what was written.
@@ -580,15 +633,18 @@ var File_codegraph_peer_v1_replica_proto protoreflect.FileDescriptor
 
 const file_codegraph_peer_v1_replica_proto_rawDesc = "" +
 	"\n" +
-	"\x1fcodegraph/peer/v1/replica.proto\x12\x11codegraph.peer.v1\"b\n" +
+	"\x1fcodegraph/peer/v1/replica.proto\x12\x11codegraph.peer.v1\"|\n" +
 	"\x10CarryStepRequest\x12\x1f\n" +
 	"\voperator_id\x18\x01 \x01(\tR\n" +
 	"operatorId\x12\x19\n" +
 	"\bshard_id\x18\x02 \x01(\x04R\ashardId\x12\x12\n" +
-	"\x04step\x18\x03 \x01(\tR\x04step\"2\n" +
+	"\x04step\x18\x03 \x01(\tR\x04step\x12\x18\n" +
+	"\areshard\x18\x04 \x01(\bR\areshard\"p\n" +
 	"\x11CarryStepResponse\x12\x1d\n" +
 	"\n" +
-	"last_index\x18\x01 \x01(\x04R\tlastIndex\"\x11\n" +
+	"last_index\x18\x01 \x01(\x04R\tlastIndex\x12\x19\n" +
+	"\bcut_slot\x18\x02 \x01(\rR\acutSlot\x12!\n" +
+	"\ffrozen_index\x18\x03 \x01(\x04R\vfrozenIndex\"\x11\n" +
 	"\x0fTroublesRequest\"\x96\x01\n" +
 	"\x10TroublesResponse\x12G\n" +
 	"\x06errors\x18\x01 \x03(\v2/.codegraph.peer.v1.TroublesResponse.ErrorsEntryR\x06errors\x1a9\n" +
@@ -600,14 +656,18 @@ const file_codegraph_peer_v1_replica_proto_rawDesc = "" +
 	"\x04lost\x18\x02 \x01(\x04R\x04lost\x12.\n" +
 	"\x13max_cluster_version\x18\x03 \x01(\rR\x11maxClusterVersion\"1\n" +
 	"\rEnrolResponse\x12 \n" +
-	"\vincarnation\x18\x01 \x01(\x04R\vincarnation\"\x13\n" +
-	"\x11MetaStatusRequest\"\x93\x01\n" +
+	"\vincarnation\x18\x01 \x01(\x04R\vincarnation\".\n" +
+	"\x11MetaStatusRequest\x12\x19\n" +
+	"\brelay_to\x18\x01 \x01(\tR\arelayTo\"\xd5\x01\n" +
 	"\x12MetaStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x1d\n" +
 	"\n" +
 	"last_index\x18\x03 \x01(\x04R\tlastIndex\x12#\n" +
-	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\"e\n" +
+	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\x12\x1d\n" +
+	"\n" +
+	"process_id\x18\x05 \x01(\tR\tprocessId\x12!\n" +
+	"\fpeer_address\x18\x06 \x01(\tR\vpeerAddress\"e\n" +
 	"\x0eCorruptReplica\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x16\n" +
