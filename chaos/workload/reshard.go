@@ -99,7 +99,7 @@ func (r *Resharder) choose(ctx context.Context) *adminv1.UpdatePlacementRequest 
 	id, at := fmt.Sprintf("chaos-%x", r.Rand.Uint64()), r.Rand.IntN(len(shards))
 	s := shards[at]
 	for _, n := range nodes.GetNodes() {
-		here := func(rep *adminv1.ReplicaInfo) bool { return rep.GetNodeId() == n.GetId() }
+		here := func(rep *adminv1.Replica) bool { return rep.GetNodeId() == n.GetId() }
 		if !slices.ContainsFunc(s.GetReplicas(), here) && r.Rand.IntN(4) == 0 {
 			return &adminv1.UpdatePlacementRequest{Move: &adminv1.ChangeReplicasRequest{Id: id,
 				ShardId: s.GetId(), Change: adminv1.ReplicaChange_REPLICA_CHANGE_REPLACE,
