@@ -176,7 +176,7 @@ func moveDataDir(from, to string) error {
 	if err != nil {
 		return err
 	}
-	defer dir.Close()
+	defer func() { _ = dir.Close() }()
 	move := func(name string) error {
 		return errors.Join(os.Rename(filepath.Join(from, name), filepath.Join(to, name)), dir.Sync())
 	}

@@ -27,7 +27,7 @@ func openCopy(ctx context.Context, from, to string) (*datadir.Dir, error) {
 		return nil, graph.Errorf("", graph.KindInvalid, "%s is not a data directory: %w", from, err)
 	}
 	if lock, err := os.Open(filepath.Join(from, "LOCK")); err == nil { // a copy may lack it
-		defer lock.Close()
+		defer func() { _ = lock.Close() }()
 		if unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil {
 			return nil, graph.Errorf("", graph.KindConflict, "data directory %s is in use", from).
 				WithRemedy("stop every node of the cluster first")
@@ -82,7 +82,7 @@ func copyFile(from, to string, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	defer source.Close()
+	defer func() { _ = source.Close() }()
 	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
