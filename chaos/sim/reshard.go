@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -25,7 +26,7 @@ func (p *Plan) reshards() bool {
 }
 
 func (p *Plan) retention() time.Duration {
-	if p.reshards() {
+	if p.reshards() && !slices.Contains(p.Workloads, "W9") { // which repeats old requests at the end
 		return reshardRetention
 	}
 	return time.Hour

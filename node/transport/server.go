@@ -226,6 +226,9 @@ func (in *inbound) deliver(g *GroupTransport, c *asked) {
 		in.refuse(c, peerv1.RaftStatus_RAFT_STATUS_INVALID, err.Error())
 		return
 	}
+	if c.Kind == peerv1.RaftKind_RAFT_KIND_REQUEST_PRE_VOTE {
+		g.forgetStaleLeader()
+	}
 	timeout := time.Duration(c.TimeoutMs) * time.Millisecond
 	ctx, cancel := context.WithTimeoutCause(in.ctx, timeout, ErrTimeout)
 	defer cancel()
