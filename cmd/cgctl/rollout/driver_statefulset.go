@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
@@ -111,8 +112,12 @@ func nodeContainer(all []container) container {
 }
 
 func (s *StatefulSet) kubectl(ctx context.Context, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "kubectl", append([]string{"--request-timeout=15s",
-		"--context=" + s.kubeContext, "--namespace=" + s.namespace}, args...)...)
+	// Not --request-timeout, with which kubectl ignores the service account of its pod.
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "kubectl",
+		append(args, "--context="+s.kubeContext, "--namespace="+s.namespace)...)
+	cmd.WaitDelay = time.Second
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

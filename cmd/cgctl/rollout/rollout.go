@@ -224,8 +224,11 @@ func (r *Rollout) upgrade(ctx context.Context, record *Record) error {
 		}
 		var err error
 		if !replaced {
+			if err := r.recheck(ctx, all[:i], record, nil); err != nil {
+				return err
+			}
 			if err = r.replace(ctx, in, record); err != nil && !isCrash(err) {
-				return interrupted(in, err)
+				return r.recheck(ctx, all[:i], record, interrupted(in, err))
 			}
 		}
 		if err == nil {
@@ -235,7 +238,24 @@ func (r *Rollout) upgrade(ctx context.Context, record *Record) error {
 			return r.fail(ctx, in, record, err)
 		}
 	}
+	if err := r.recheck(ctx, all, record, nil); err != nil {
+		return err
+	}
 	return r.finish(ctx, record, Upgraded)
+}
+
+// recheck rolls back if a node has failed since its soak, and otherwise returns the given result.
+func (r *Rollout) recheck(ctx context.Context, upgraded []Instance, record *Record,
+	result error) error {
+	for _, in := range upgraded {
+		if err := await(ctx, 3*callTimeout, func() error {
+			_, err := r.sample(ctx, in)
+			return err
+		}); err != nil {
+			return r.fail(ctx, in, record, err)
+		}
+	}
+	return result
 }
 
 func (r *Rollout) verify(ctx context.Context, in Instance, record *Record, canary bool) error {
