@@ -16,7 +16,7 @@ INPUTS  ?= .inputs
 
 .PHONY: help
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
 build: ## build bin/codegraphd and bin/cgctl; TAGS=full includes all languages
@@ -26,6 +26,15 @@ build: ## build bin/codegraphd and bin/cgctl; TAGS=full includes all languages
 .PHONY: dist
 dist: ## build static Linux archives and checksums into dist/: ARCHS='amd64 arm64'
 	@TAGS='$(TAGS)' scripts/dist.sh '$(VERSION)' $(ARCHS)
+
+.PHONY: image
+image: ## assemble the node and worker images into dist/, without a container engine
+	@TAGS='$(TAGS)' scripts/dist.sh '$(VERSION)'
+	@scripts/image.sh '$(VERSION)'
+
+.PHONY: manifest
+manifest: ## render deploy/statefulset/codegraph.yaml from the chart
+	text=$$(scripts/manifest.sh) && echo "$$text" >deploy/statefulset/codegraph.yaml
 
 .PHONY: quickstart
 quickstart: ## start three nodes, ingest this repository (or REPO=path) and run six queries
@@ -75,6 +84,14 @@ e2e-backup: build ## back up to a real S3 server under load and faults, and rest
 e2e-upgrade: build ## roll from the previous release and back under load, and reject bad releases
 	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) go test -tags compat,e2e -count=1 -v \
 		-timeout 30m -run '^TestE2E' ./compat
+
+.PHONY: e2e-k8s
+e2e-k8s: build image ## run the chart and the manifest on a real control plane (needs root)
+	@scripts/e2e-k8s.sh '$(VERSION)'
+
+.PHONY: test-deploy
+test-deploy: build ## check the chart, alerts, dashboards, Compose, Terraform and workflows
+	@scripts/test-deploy.sh
 
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree

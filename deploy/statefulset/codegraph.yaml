@@ -1,81 +1,106 @@
-# A cluster of three nodes. README.md beside this file says what to prepare (a namespace, the Secret
-# with the certificates, an image) and how to change what is here.
+# Generated from the chart by `make manifest`. README.md says what to prepare.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: codegraph
+  labels: {app.kubernetes.io/name: "codegraph"}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: "codegraph"}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 7600}, {port: 7601}, {port: 7602}, {port: 7602, protocol: UDP}]
+      from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: "codegraph"}
+    - ports: [{port: 7600}]
+    - ports: [{port: 7603}]
+---
+# Workers accept no connections.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: codegraph-worker
+  labels: {app.kubernetes.io/name: codegraph-worker}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: codegraph-worker}
+  policyTypes: [Ingress]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: codegraph
+  labels: {app.kubernetes.io/name: "codegraph"}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: "codegraph"}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: codegraph
+  labels: {app.kubernetes.io/name: "codegraph"}
+automountServiceAccountToken: false
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: codegraph
-  labels: {app.kubernetes.io/name: codegraph}
+  labels: {app.kubernetes.io/name: "codegraph"}
 data:
-  # Any key of `codegraphd start --help`. What differs from pod to pod, or has to fit the rest of
-  # this file, stands in the arguments below; they win.
   node.yaml: |
-    log-level: info
-    retention: 24h
     cache-size: 512MiB
+    log-level: info
     memory-limit: 2560MiB
+    retention: 24h
     workers: 0
 ---
-# Names for the nodes, from the moment they start: they have to find each other to become ready.
+# Lists nodes from the moment they start: they must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: codegraph-peers
-  labels: {app.kubernetes.io/name: codegraph}
+  labels: {app.kubernetes.io/name: "codegraph", app.kubernetes.io/component: peers}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: codegraph}
+  selector: {app.kubernetes.io/name: "codegraph"}
   ports:
     - {name: peer, port: 7601, targetPort: peer}
     - {name: gossip, port: 7602, targetPort: gossip}
     - {name: gossip-udp, port: 7602, targetPort: gossip-udp, protocol: UDP}
 ---
-# What clients connect to: any node that is ready takes any request.
+# For clients: any ready node takes any request.
 apiVersion: v1
 kind: Service
 metadata:
   name: codegraph
-  labels: {app.kubernetes.io/name: codegraph}
+  labels: {app.kubernetes.io/name: "codegraph"}
 spec:
-  selector: {app.kubernetes.io/name: codegraph}
+  type: ClusterIP
+  selector: {app.kubernetes.io/name: "codegraph"}
   ports:
     - {name: client, port: 7600, targetPort: client}
 ---
-# One node at a time: two of three are a quorum.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: codegraph
-  labels: {app.kubernetes.io/name: codegraph}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: codegraph}
----
+# Workers parse untrusted repositories, so they run apart from the nodes.
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata:
-  name: codegraph
-  labels: {app.kubernetes.io/name: codegraph}
+  name: codegraph-worker
+  labels: {app.kubernetes.io/name: codegraph-worker}
 spec:
-  serviceName: codegraph-peers
-  replicas: 3
-  # The nodes found the cluster together: none becomes ready before all three are there.
-  podManagementPolicy: Parallel
-  minReadySeconds: 10
+  replicas: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: codegraph}
+    matchLabels: {app.kubernetes.io/name: codegraph-worker}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: codegraph}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "7603"
-        prometheus.io/path: /metrics
+      labels: {app.kubernetes.io/name: codegraph-worker}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # CODEGRAPH_* in the environment are settings
-      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -83,22 +108,92 @@ spec:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      nodeSelector: {}
+      tolerations: []
+      containers:
+        - name: worker
+          image: "codegraph-worker:latest"
+          imagePullPolicy: IfNotPresent
+          command: [/cgctl]
+          args: [job, work, --cache=/var/cache/codegraph/clones, --memory-mib=2GiB]
+          env:
+            - {name: CGCTL_ADDRESS, value: "codegraph:7600"}
+            - {name: CGCTL_TLS_CA, value: /etc/codegraph-tls/ca.crt}
+          resources:
+            limits:
+              memory: 5Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: cache, mountPath: /var/cache/codegraph}
+            - {name: tmp, mountPath: /tmp}
+            - {name: tls, mountPath: /etc/codegraph-tls, readOnly: true}
+      volumes:
+        - name: cache
+          emptyDir: {sizeLimit: 20Gi}
+        - name: tmp
+          emptyDir: {}
+        - name: tls
+          secret:
+            secretName: codegraph-tls
+            items: [{key: ca.crt, path: ca.crt}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: codegraph
+  labels: {app.kubernetes.io/name: "codegraph"}
+spec:
+  serviceName: codegraph-peers
+  replicas: 3
+  # The nodes bootstrap together: none is ready until all have started.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app.kubernetes.io/name: "codegraph"}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: "codegraph"}
+      annotations:
+        checksum/config: "07d8816f10f88ca11880707fb648e76585f97861aac27ff3893d25962191cb76"
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7603"
+        prometheus.io/path: /metrics
+    spec:
+      serviceAccountName: codegraph
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      enableServiceLinks: false # CODEGRAPH_* in the environment are settings
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      nodeSelector: {}
+      tolerations: []
       affinity:
         podAntiAffinity:
-          # Two nodes on one machine would be lost together, and with them the quorum.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: {app.kubernetes.io/name: codegraph}
+                matchLabels: {app.kubernetes.io/name: "codegraph"}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {app.kubernetes.io/name: codegraph}
+            matchLabels: {app.kubernetes.io/name: "codegraph"}
       containers:
         - name: codegraphd
-          image: codegraphd:latest
+          image: "codegraphd:latest"
+          imagePullPolicy: IfNotPresent
           command: [/codegraphd]
           args:
             - start
@@ -112,7 +207,7 @@ spec:
             - --advertise-host=$(POD_NAME).codegraph-peers.$(POD_NAMESPACE).svc
             - --join=codegraph-0.codegraph-peers:7602,codegraph-1.codegraph-peers:7602,codegraph-2.codegraph-peers:7602
             - --bootstrap-expect=3
-            - --locality=host=$(NODE_NAME)
+            - --locality=zone=$(ZONE),host=$(NODE_NAME)
             - --tls-cert=/etc/codegraph-tls/tls.crt
             - --tls-key=/etc/codegraph-tls/tls.key
             - --tls-ca=/etc/codegraph-tls/ca.crt
@@ -123,31 +218,42 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: ZONE # empty before Kubernetes 1.35
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            # For `kubectl exec POD -- /cgctl`.
+            - {name: CGCTL_ADDRESS, value: "codegraph:7600"}
+            - {name: CGCTL_TLS_CA, value: /etc/codegraph-tls/ca.crt}
           ports:
             - {name: client, containerPort: 7600}
             - {name: peer, containerPort: 7601}
             - {name: gossip, containerPort: 7602}
             - {name: gossip-udp, containerPort: 7602, protocol: UDP}
             - {name: ops, containerPort: 7603}
-          # Ten minutes to find the others and to replay the log.
+          # Keeps serving until the Service has dropped the pod.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
+          # Ten minutes to find the other nodes and replay the log.
           startupProbe:
             httpGet: {path: /startupz, port: ops}
             periodSeconds: 5
             failureThreshold: 120
-          # The process alone: restarting a node because another is gone would make it worse.
           livenessProbe:
             httpGet: {path: /livez, port: ops}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Ready only once the replicas have caught up, so a rollout keeps every quorum.
           readinessProbe:
             httpGet: {path: /readyz, port: ops}
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
           resources:
-            requests: {cpu: "1", memory: 4Gi}
-            limits: {memory: 4Gi}
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: "1"
+              memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
