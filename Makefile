@@ -236,6 +236,11 @@ bench-backup: build ## time backups to a local S3 server and a restore, for Kube
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@scripts/with-s3.sh go run ./bench backup -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
+.PHONY: bench-rebalance
+bench-rebalance: build ## measure reads during moves and writes during a split: REPO=dir
+	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
+	@go run ./bench rebalance -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+
 .PHONY: bench-budget
 bench-budget: build ## measure how a query over its memory budget affects other clients: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi

@@ -22,6 +22,7 @@ const usage = `usage: bench ingest [flags] [DIR...]
        bench watch [flags] [DIR]
        bench drift [flags] [MANAGER:MODULE...]
        bench backup [flags] [DIR]
+       bench rebalance [flags] [DIR]
        bench budget [flags] [DIR]
        bench search [flags] [DIR]
        bench query [flags] DIR...
@@ -68,6 +69,8 @@ func main() {
 		missed, err = driftCommand(ctx, args)
 	case "backup":
 		missed, err = backupCommand(ctx, args)
+	case "rebalance":
+		missed, err = rebalanceCommand(ctx, args)
 	case "budget":
 		missed, err = budgetCommand(ctx, args)
 	case "search":

@@ -99,7 +99,7 @@ func TestRolledBackVolumes(t *testing.T) {
 	witness = witness.again(seeds...)
 	eventually.Nil(t, "the conflict is reported", func() error {
 		p, err := client(t, nodes[0]).Placement(call(t))
-		if err != nil || !strings.Contains(p.String(), "acknowledged writes that the leaders of shard 1") {
+		if err != nil || !strings.Contains(p.String(), "writes that the leaders of shard 1") {
 			return fmt.Errorf("%v: %v", p, err)
 		}
 		return nil

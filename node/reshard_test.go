@@ -287,11 +287,11 @@ func TestReshardSurvivesKills(t *testing.T) {
 	for round := range 4 * len(steps) { // splits and merges take turns
 		victim := metaLeader(t, nodes...)
 		sources := shardIDs(victim)
-		if round%4 >= 2 {
-			victim = nodes[slices.IndexFunc(nodes, func(n *testNode) bool {
-				return n != victim && (n.servers.txns.Leads(sources[0]) || victim.servers.txns.Leads(sources[0]) ||
-					n == others(nodes, victim)[1])
-			})]
+		if round%4 >= 2 { // a participant, the leader of a source if possible
+			rest := others(nodes, victim)
+			if victim = rest[0]; rest[1].servers.txns.Leads(sources[0]) {
+				victim = rest[1]
+			}
 		}
 		rest := others(nodes, victim)
 		id := startReshard(rest[0], sources...)
@@ -301,8 +301,8 @@ func TestReshardSurvivesKills(t *testing.T) {
 		rest[0].mustMutate(newTxn(0, createVertex("A", 1)))
 		nodes = append(rest, victim.again(gossipAddrs(rest...)...))
 		ready(t, nodes...)
-		s := newSearcher(t, nodes[2])
-		if got := s.count("MATCH (a) WHERE a:A OR a:Function RETURN count(a)", strong()); got != int64(31+round) {
+		const countAll = "MATCH (a) WHERE a:A OR a:Function RETURN count(a)"
+		if got := newSearcher(t, nodes[2]).count(countAll, strong()); got != int64(31+round) {
 			t.Fatalf("round %d: %d vertices", round, got)
 		}
 	}
@@ -368,8 +368,8 @@ func TestSplitBySize(t *testing.T) {
 	if err != nil || sizeErr != nil {
 		t.Fatal(err, sizeErr)
 	}
-	limit := int64(size) * 4 / 5
-	if _, err := s.UpdatePlacement(call(t), &adminv1.UpdatePlacementRequest{SplitSize: limit}); err != nil {
+	limit := &adminv1.UpdatePlacementRequest{SplitSize: int64(size) * 4 / 5}
+	if _, err := s.UpdatePlacement(call(t), limit); err != nil {
 		t.Fatal(err)
 	}
 	eventually.Nil(t, "the shard is split once", func() error {

@@ -136,7 +136,8 @@ func TestFreeze(t *testing.T) {
 		t.Errorf("a write after the thaw: %+v", r)
 	}
 	frozen(t, s)
-	err := Derive(t.Context(), "late", Options{ID: 2, Slots: allSlots(), FS: fs}, Source{s, source.Index})
+	err := Derive(t.Context(), "late", Options{ID: 2, Slots: allSlots(), FS: fs},
+		Source{s, source.Index})
 	if !graph.IsKind(err, graph.KindConflict) {
 		t.Errorf("deriving from an earlier freeze: %v", err)
 	}

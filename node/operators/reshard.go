@@ -136,7 +136,9 @@ func (d *Driver) carryUnlocked(ctx context.Context, o *cluster.Operator, shard u
 // first; nil if there is none to start now.
 func colocate(state *cluster.Snapshot, merge *cluster.Operator) *cluster.StartOperator {
 	open, _ := state.Operators()
-	moving := func(o *cluster.Operator) bool { return slices.ContainsFunc(merge.Sources(), o.Occupies) }
+	moving := func(o *cluster.Operator) bool {
+		return slices.ContainsFunc(merge.Sources(), o.Occupies)
+	}
 	if merge.Kind != cluster.MergeShards || slices.ContainsFunc(open, moving) {
 		return nil
 	}

@@ -24,7 +24,7 @@ func (s *Survey) Commands(nowMillis int64) []cluster.Command {
 		for _, id := range o.Sources() {
 			busy[id] = busy[id] || o.Occupies(id)
 		}
-		if !o.Reshards() && s.quorate(o.Shard) { // a group that cannot progress does not hold up the others
+		if !o.Reshards() && s.quorate(o.Shard) { // a stuck group does not hold up the others
 			free--
 		}
 		if s.abandoned(o) {

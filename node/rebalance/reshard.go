@@ -53,7 +53,8 @@ const splitReason = "larger than the split size"
 // nextSplit returns a split by size, or nil. One runs at a time.
 func (s *Survey) nextSplit(nowMillis int64) *cluster.StartReshard {
 	open, ended := s.State.Operators()
-	if slices.ContainsFunc(open, func(o *cluster.Operator) bool { return o.Kind == cluster.SplitShard }) {
+	splits := func(o *cluster.Operator) bool { return o.Kind == cluster.SplitShard }
+	if slices.ContainsFunc(open, splits) {
 		return nil
 	}
 	for _, id := range s.oversized() {
@@ -75,8 +76,8 @@ func (s *Survey) checkSources(shards ...uint64) error {
 			return refusal("shard %d has no quorum", id)
 		}
 		for _, node := range s.State.Descriptor(id).Nodes() {
-			report := s.Reports[node]
-			if report != nil && (report.GetDiskFull() || report.GetDiskFreeBytes() < s.liveBytes(shards...)) {
+			r := s.Reports[node]
+			if r != nil && (r.GetDiskFull() || r.GetDiskFreeBytes() < s.liveBytes(shards...)) {
 				return refusal("node %s has too little free disk space", node)
 			}
 		}
