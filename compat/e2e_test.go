@@ -105,11 +105,14 @@ func TestE2ERollsUnderLoad(t *testing.T) {
 	roll("again", current, func() { // through a restart command, with a pause
 		flag, version := c.restartCommand()
 		args := []string{"upgrade", "start", flag, "--to", version, "--canary-soak=25s", "--soak=5s"}
-		c.must(c.watch(args, 1, "soaking", func(*os.Process) {
+		err := c.watch(args, 1, "soaking", func(*os.Process) {
 			c.cgctl(current, "upgrade", "pause")
 			c.wantState("upgrading, pausing")
 			c.says(false, "a rollout is running", "upgrade", "resume", flag)
-		}))
+		})
+		if fmt.Sprint(err) != "exit status 7" {
+			t.Fatalf("the paused cgctl ended with %v", err)
+		}
 		c.wantState("upgrading, paused")
 		c.says(false, "--restart-command", "upgrade", "resume")
 		c.cgctl(current, "upgrade", "resume", flag)

@@ -112,6 +112,10 @@ func (a *app) printRollout(record *rollout.Record, err error) error {
 	if err != nil {
 		return err
 	}
+	if record.Paused { // a script must not go on as if all nodes were replaced
+		return graph.Errorf("", graph.KindConflict, "the rollout is paused").
+			WithRemedy("continue with `cgctl upgrade resume`")
+	}
 	report := reportRollout(record, nil)
 	if a.flags.output != formatTable {
 		return a.printValue(report)

@@ -155,8 +155,7 @@ func (s *sandbox) start(c container) (*exec.Cmd, error) {
 	defer func() { _ = log.Close() }()
 	env, args := s.expand(c)
 	user := s.pod.Spec.SecurityContext
-	// env, not cmd.Env: the image's PATH must not decide where chroot is found.
-	chroot, err := exec.LookPath("chroot")
+	chroot, err := exec.LookPath("chroot") // the image's PATH may not have it
 	if err != nil {
 		return nil, err
 	}

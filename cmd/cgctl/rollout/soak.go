@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,7 +51,7 @@ func (r *Rollout) soak(ctx context.Context, in Instance, d time.Duration, limit 
 			return errors.New("it restarted")
 		}
 		last, missed = next, 0
-		if err := errors.Join(last.minus(first.counts).check("requests", limit, earlyFailures),
+		if err := cmp.Or(last.minus(first.counts).check("requests", limit, earlyFailures),
 			probes.check(limit, earlyFailures)); err != nil {
 			return err
 		}
@@ -63,7 +64,7 @@ func (r *Rollout) soak(ctx context.Context, in Instance, d time.Duration, limit 
 			elsewhere.failed += now.failed - before.failed
 		}
 	}
-	return errors.Join(last.minus(first.counts).check("requests", limit, finalFailures),
+	return cmp.Or(last.minus(first.counts).check("requests", limit, finalFailures),
 		probes.check(limit, finalFailures),
 		elsewhere.check("requests to other nodes", limit, finalFailures))
 }
