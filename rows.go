@@ -33,6 +33,9 @@ type Rows struct {
 // the answer goes on through another one, behind the last rows and in the same snapshot (C3). What
 // a query changes is changed once all the same.
 func (c *Client) Query(ctx context.Context, req *queryv1.ExecuteRequest) (*Rows, error) {
+	if err := api.CheckParameters(req.GetParameters()); err != nil {
+		return nil, err
+	}
 	req = c.execution(req)
 	r := &Rows{client: c, ctx: ctx, request: req}
 	if err := r.open(req); err != nil {
@@ -216,6 +219,9 @@ type Result struct {
 // QueryAll runs a Cypher query and returns the whole answer. When a node dies in the middle of it,
 // it begins again, in a newer snapshot.
 func (c *Client) QueryAll(ctx context.Context, req *queryv1.ExecuteRequest) (*Result, error) {
+	if err := api.CheckParameters(req.GetParameters()); err != nil {
+		return nil, err
+	}
 	req = c.execution(req)
 	var out *Result
 	err := c.do(ctx, c.reading("Execute"),

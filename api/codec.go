@@ -78,6 +78,10 @@ func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
 		if readShort(data, v) {
 			return nil
 		}
+	case *writev1.MutateManyRequest:
+		if data.Len() > maxUncheckedBytes {
+			return c.CodecV2.Unmarshal(data, v)
+		}
 	case *writev1.MutateManyResponse: // who keeps a key would keep it all
 		return c.CodecV2.Unmarshal(data, v)
 	case *queryv1.ExecuteResponse, *queryv1.ConverseResponse, *queryv1.SearchSymbolsResponse:

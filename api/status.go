@@ -75,15 +75,16 @@ func Status(err error) error {
 	if !errors.As(err, &e) {
 		return plainStatus(err)
 	}
-	detail := &queryv1.ErrorDetail{Kind: e.Kind.String(), Operation: e.Op, Remedy: e.Remedy,
+	detail := &queryv1.ErrorDetail{Kind: e.Kind.String(), Operation: e.Op, Remedy: errorText(e.Remedy),
 		Reason: string(graph.ReasonOf(err))}
 	var more Detailer
 	if errors.As(err, &more) {
 		more.ErrorDetail(detail)
+		detail.Rendered = errorText(detail.GetRendered())
 	}
 	bare := *e
 	bare.Op, bare.Remedy = "", ""
-	st := status.New(codeOf[e.Kind], bare.Error())
+	st := status.New(codeOf[e.Kind], errorText(bare.Error()))
 	if with, derr := st.WithDetails(standard(e, detail)...); derr == nil {
 		st = with
 	}
@@ -114,7 +115,7 @@ func standard(e *graph.Error, detail *queryv1.ErrorDetail) []protoadapt.MessageV
 		out = append(out, &errdetails.RetryInfo{RetryDelay: durationpb.New(retryDelay)})
 	case e.Kind == graph.KindLimit:
 		out = append(out, &errdetails.QuotaFailure{Violations: []*errdetails.QuotaFailure_Violation{
-			{Subject: reason, Description: e.Msg}}})
+			{Subject: reason, Description: errorText(e.Msg)}}})
 	}
 	return out
 }
@@ -132,7 +133,7 @@ func plainStatus(err error) error {
 	case errors.Is(err, context.Canceled):
 		return status.Error(codes.Canceled, err.Error())
 	}
-	return status.Error(codes.Unknown, err.Error())
+	return status.Error(codes.Unknown, errorText(err.Error()))
 }
 
 // FromStatus turns a gRPC error back into a graph.Error; detail is nil if the server sent none.

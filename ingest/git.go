@@ -56,13 +56,14 @@ func (g *git) feed(ctx context.Context, input []byte, args ...string) ([]byte, e
 	own, cancel := context.WithTimeout(ctx, g.limit)
 	defer cancel()
 	pre := []string{"-C", g.root, "-c", "core.quotePath=false", "-c", "core.fsmonitor=false",
-		"-c", "safe.directory=*", "--no-optional-locks"}
+		"-c", "core.hooksPath=/dev/null", "-c", "safe.directory=*", "--no-optional-locks"}
 	cmd := exec.CommandContext(own, "git", append(pre, args...)...)
 	cmd.Stdin = bytes.NewReader(input)
 	if cmd.Env = g.env; g.env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Env = append(cmd.Env, "GIT_TERMINAL_PROMPT=0", "LC_ALL=C", "GIT_PAGER=cat")
+	cmd.Env = append(cmd.Env, "GIT_TERMINAL_PROMPT=0", "LC_ALL=C", "GIT_PAGER=cat",
+		"GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none") // a partial clone must not fetch
 	out, err := cmd.Output()
 	g.stuck = g.stuck || err != nil && own.Err() != nil && ctx.Err() == nil
 	return out, err
@@ -149,8 +150,9 @@ func (g *git) commits(ctx context.Context, most int) []string {
 }
 
 // changed lists the files that differ from HEAD, as status and path.
-func (g *git) changed(ctx context.Context) ([]string, error) {
-	out, err := g.run(ctx, "status", "--porcelain=v1", "-z", "--no-renames", "-uall", "--", ".")
+func (g *git) changed(ctx context.Context, options []string) ([]string, error) {
+	out, err := g.run(ctx, append(options, "status", "--porcelain=v1", "-z", "--no-renames", "-uall",
+		"--ignore-submodules=dirty", "--", ".")...) // a submodule has filters of its own
 	if err != nil {
 		return nil, graph.Errorf("ingest.Discover", graph.KindOther, "git status in %s: %w", g.root, err)
 	}
@@ -198,6 +200,9 @@ func (g *git) remoteName(ctx context.Context) string {
 
 // RemoteName returns host-less owner/name of a git URL, or the last part of a path.
 func RemoteName(url string) string {
+	if strings.Contains(url, "://") {
+		url, _, _ = strings.Cut(url, "?") // it may hold a secret
+	}
 	url = strings.TrimSuffix(strings.TrimSuffix(url, "/"), ".git")
 	if i := strings.Index(url, "://"); i >= 0 {
 		if strings.HasPrefix(url, "file:") {
@@ -235,9 +240,9 @@ func (p *Project) nameRevision(ctx context.Context, g *git, opts DiscoverOptions
 	p.Commit, p.Revision = g.head, g.head
 	p.Commits = g.commits(ctx, opts.Commits)
 	changed := pathsOf(p.Files)
-	if !g.stuck { // else all may have changed
+	if options, safe := g.withoutFilters(ctx); safe && !g.stuck { // else all may have changed
 		var err error
-		if changed, err = g.changed(ctx); err != nil {
+		if changed, err = g.changed(ctx, options); err != nil {
 			return err
 		}
 	}

@@ -26,3 +26,12 @@ func (n *Node) AwaitJob(ctx context.Context, host string) (address string, err e
 	})
 	return n.advertised(n.servers.clientL), err
 }
+
+// SourceURLs lists the URLs of the registered sources; false while the node may not know them.
+func (n *Node) SourceURLs() (urls []string, known bool) {
+	known = n.current.Load()
+	for _, s := range n.meta.state.Snapshot().Jobs().Sources {
+		urls = append(urls, s.URL)
+	}
+	return urls, known
+}

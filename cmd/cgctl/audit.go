@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -180,7 +179,7 @@ func (a *app) tellAudit(found *audited) error {
 		if err := a.printTable(t); err != nil {
 			return err
 		}
-		fmt.Fprintf(a.err, "# checked %d files of %s (--seed %d), %d differ\n", found.Files,
+		a.note("checked %d files of %s (--seed %d), %d differ", found.Files,
 			found.Repo, found.Seed, len(found.Drifted))
 	}
 	if len(found.Drifted) > 0 {

@@ -72,7 +72,7 @@ func taskTable(tasks ...*adminv1.BackupTask) *table {
 	for _, t := range tasks {
 		out.add(t.GetBackupId(), t.GetKind(), t.GetState(), taskProgress(t), t.GetLocation())
 		if t.GetError() != "" {
-			out.addBelow("  " + t.GetError() + "\n")
+			out.addBelow("  " + oneLine(t.GetError()) + "\n")
 		}
 	}
 	return out

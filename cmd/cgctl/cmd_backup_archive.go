@@ -128,7 +128,7 @@ func (r *archiveRun) show(ctx context.Context) error {
 	}
 	t := backupTable(summarize(m))
 	for _, repo := range m.Repositories {
-		t.addBelow("  " + escapeControls(oneLine(repo.Name+"@"+repo.Revision)) + "\n")
+		t.addBelow("  " + oneLine(repo.Name+"@"+repo.Revision) + "\n")
 	}
 	return r.output(summarize(m), t)
 }

@@ -93,9 +93,9 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 		return err
 	}
 	if running == c.Size() {
-		fmt.Fprintf(a.err, "# the cluster in %s is already running\n", c.Dir())
+		a.note("the cluster in %s is already running", c.Dir())
 	} else {
-		fmt.Fprintf(a.err, "# %d nodes are ready after %.1f s; data directory: %s\n", c.Size(),
+		a.note("%d nodes are ready after %.1f s; data directory: %s", c.Size(),
 			time.Since(began).Seconds(), c.Dir())
 	}
 	if fresh {
@@ -103,9 +103,9 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 	}
 	err = a.config.use(d.context(), clusterContext{Addresses: c.Addresses(), TLSCA: c.CA()})
 	if err != nil {
-		fmt.Fprintf(a.err, "# cannot save the context (%v): use --address and --tls-ca\n", err)
+		a.note("cannot save the context (%v): use --address and --tls-ca", err)
 	} else {
-		fmt.Fprintf(a.err, "# switched to context %q in %s\n", d.context(), a.config.path)
+		a.note("switched to context %q in %s", d.context(), a.config.path)
 	}
 	if err := a.printDev(c.Status(ctx)); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 	if d.dir != devDir {
 		flag = " --dir " + d.dir
 	}
-	fmt.Fprintf(a.err, "# next: `cgctl ingest PATH`; stop the cluster with `cgctl dev down%s`\n", flag)
+	a.note("next: `cgctl ingest PATH`; stop the cluster with `cgctl dev down%s`", flag)
 	return nil
 }
 
@@ -135,7 +135,7 @@ func (a *app) devCluster(cmd *cobra.Command, d *devFlags, args []string) (*local
 			WithRemedy("delete it with `cgctl dev down --purge`, or choose another --dir")
 	}
 	if len(args) > 0 {
-		fmt.Fprintf(a.err, "# node flags ignored: the cluster in %s keeps those it was created with\n",
+		a.note("node flags ignored: the cluster in %s keeps those it was created with",
 			c.Dir())
 	}
 	return c, nil
@@ -153,7 +153,7 @@ func (a *app) devDown(d *devFlags) error {
 	for _, k := range killed {
 		fmt.Fprintf(a.err, "# node %d did not stop within 10 s and was killed\n", k)
 	}
-	fmt.Fprintf(a.err, "# stopped the cluster in %s\n", c.Dir())
+	a.note("stopped the cluster in %s", c.Dir())
 	if !d.purge && d.dir == devDir {
 		fmt.Fprintln(a.err, "# data kept: `cgctl dev up` reuses it, --purge deletes it")
 	}
@@ -161,7 +161,7 @@ func (a *app) devDown(d *devFlags) error {
 		if err := c.Purge(); err != nil {
 			return err
 		}
-		fmt.Fprintf(a.err, "# deleted %s\n", c.Dir())
+		a.note("deleted %s", c.Dir())
 	}
 	return a.config.drop(d.context(), devContext)
 }

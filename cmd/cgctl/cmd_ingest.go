@@ -95,7 +95,7 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 	if job.name == "" {
 		job.name = project.Name
 	}
-	fmt.Fprintf(a.err, "# %s at %s: %d files in %s\n", job.name, shortRevision(project.Revision),
+	a.note("%s at %s: %d files in %s", job.name, shortRevision(project.Revision),
 		len(project.Files), project.Root)
 	p, state := newProgress(a.err), (*ingest.State)(nil)
 	if !job.fresh && len(job.indexes) == 0 {
@@ -133,14 +133,14 @@ func (a *app) tellLeftOut(r *ingest.Report) {
 			fmt.Fprintln(a.err, "# ... and more; see the summary")
 			return
 		}
-		fmt.Fprintf(a.err, "# index: skipped %q: %s\n", l.Path, l.Reason)
+		a.note("index: skipped %q: %s", l.Path, l.Reason)
 	}
 }
 
 // tellTrouble names files that a mistake of ours keeps out, and files that are not of the revision.
 func (a *app) tellTrouble(r *ingest.Report) {
 	for _, d := range r.Defects {
-		fmt.Fprintf(a.err, "# please report: skipped %q after an internal error: %s\n", d.Path, d.What)
+		a.note("please report: skipped %q after an internal error: %s", d.Path, d.What)
 	}
 	if n := len(r.Touched); n > 0 {
 		fmt.Fprintf(a.err, "# %d files changed during the ingest, including %q: ingest again\n", n,

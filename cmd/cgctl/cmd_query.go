@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/cmd/cgctl/shell"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 func (a *app) queryCommand() *cobra.Command {
@@ -177,6 +178,6 @@ func (a *app) explainQuery(ctx context.Context, c *codegraph.Client, query strin
 	if a.flags.output != formatTable {
 		return a.printValue(map[string]string{"plan": plan})
 	}
-	_, err = fmt.Fprintln(a.out, strings.TrimRight(plan, "\n"))
+	_, err = fmt.Fprintln(a.out, safetext.Lines(strings.TrimRight(plan, "\n")))
 	return err
 }

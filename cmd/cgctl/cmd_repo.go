@@ -18,6 +18,7 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 func (a *app) repoCommand() *cobra.Command {
@@ -174,19 +175,20 @@ func (a *app) deleteRepository(ctx context.Context, c *codegraph.Client, name st
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(a.err, "# deleted %s at %s\n", name, instant(uint64(at)))
+	a.note("deleted %s at %s", name, instant(uint64(at)))
 	return nil
 }
 
 func (a *app) repoExportCommand() *cobra.Command {
 	read := &a.read
 	var format string
+	var safe bool
 	cmd := &cobra.Command{Use: "export NAME",
 		Example: "  cgctl repo export shop --format csv",
 		Short:   "Export a repository's vertices and edges to standard output",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			w, err := newExporter(format, a.out)
+			w, err := newExporter(format, safe, a.out)
 			if err != nil {
 				return err
 			}
@@ -204,6 +206,8 @@ func (a *app) repoExportCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.BoolVar(&read.strong, "strong", false, "linearizable read: see every acknowledged write")
 	f.StringVar(&format, "format", "jsonl", "export format: csv or jsonl")
+	f.BoolVar(&safe, "spreadsheet-safe", false,
+		"in csv, escape control characters and put ' before cells that would be formulas")
 	return cmd
 }
 
@@ -234,13 +238,16 @@ type exporter interface {
 	end() error
 }
 
-func newExporter(format string, out io.Writer) (exporter, error) {
+func newExporter(format string, safe bool, out io.Writer) (exporter, error) {
 	buffered := bufio.NewWriterSize(out, 1<<16)
 	switch format {
 	case "jsonl":
+		if safe {
+			return nil, invalid("--spreadsheet-safe needs --format csv")
+		}
 		return &jsonLines{buffered}, nil
 	case "csv":
-		return &csvLines{csv.NewWriter(buffered), buffered, false}, nil
+		return &csvLines{csv.NewWriter(buffered), buffered, false, safe}, nil
 	}
 	return nil, invalid("unknown export format %q", format).WithRemedy("use csv or jsonl")
 }
@@ -259,7 +266,7 @@ func (j *jsonLines) write(m *queryv1.ExportResponse) error {
 	if err != nil {
 		return err
 	}
-	_, err = j.out.Write(append(b, '\n'))
+	_, err = j.out.Write(append(safetext.JSON(b), '\n'))
 	return err
 }
 
@@ -270,6 +277,7 @@ type csvLines struct {
 	w     *csv.Writer
 	out   *bufio.Writer
 	begun bool
+	safe  bool // for spreadsheets
 }
 
 var csvHeader = []string{"record", "id", "kind", "qualified_name", "path", "line", "end_line",
@@ -280,7 +288,7 @@ func (c *csvLines) write(m *queryv1.ExportResponse) error {
 		return err
 	}
 	if s := m.GetSymbol(); s != nil {
-		return c.w.Write([]string{"vertex", s.GetId(), s.GetKind(), s.GetQualifiedName(), s.GetPath(),
+		return c.record([]string{"vertex", s.GetId(), s.GetKind(), s.GetQualifiedName(), s.GetPath(),
 			number(s.GetLine()), number(s.GetEndLine()), s.GetLanguage(), s.GetSignature(),
 			s.GetKey(), "", "", "", ""})
 	}
@@ -289,8 +297,15 @@ func (c *csvLines) write(m *queryv1.ExportResponse) error {
 	if len(e.GetSites()) > 0 {
 		path, line = e.GetSites()[0].GetPath(), number(e.GetSites()[0].GetLine())
 	}
-	return c.w.Write([]string{"edge", "", e.GetType(), "", path, line, "", "", "", "",
+	return c.record([]string{"edge", "", e.GetType(), "", path, line, "", "", "", "",
 		e.GetSourceId(), e.GetTargetId(), e.GetResolution(), number(e.GetCount())})
+}
+
+func (c *csvLines) record(cells []string) error {
+	if c.safe {
+		cells = texts(cells, safetext.Cell)
+	}
+	return c.w.Write(cells)
 }
 
 func (c *csvLines) begin() error {

@@ -105,7 +105,7 @@ func (a *app) subject(s *queryv1.Symbol) {
 	if at == "" {
 		at = "not ingested"
 	}
-	fmt.Fprintf(a.err, "# %s %s %s\n", s.GetKind(), title(s), at)
+	a.note("%s %s %s", s.GetKind(), title(s), at)
 }
 
 // related prints an answer that lists relations of a symbol.

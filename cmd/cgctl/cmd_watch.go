@@ -96,7 +96,7 @@ func (w *watch) take(ctx context.Context, b *saves.Batch) (err error) {
 		if ctx.Err() != nil || !passes(err) && graph.ReasonOf(err) != graph.ReasonLocked {
 			return err
 		}
-		fmt.Fprintf(w.app.err, "# ingest failed, retrying: %v\n", err)
+		w.app.note("ingest failed, retrying: %v", err)
 		pause(ctx, lookAgain)
 		err = nil
 	}
@@ -107,8 +107,7 @@ func (w *watch) take(ctx context.Context, b *saves.Batch) (err error) {
 func (w *watch) close() {
 	if w.last != nil {
 		if err := w.state.Remember(w.last.memory, w.last.repo, w.last.at); err != nil {
-			fmt.Fprintf(w.app.err,
-				"# cannot save incremental state; the next ingest will read every file: %v\n", err)
+			w.app.note("cannot save incremental state; the next ingest will read every file: %v", err)
 		}
 		w.last.memory.Close()
 	}
@@ -307,7 +306,7 @@ func (w *watch) tell(b *saves.Batch, l *savedLine, im *codegraph.Import) error {
 	if w.app.flags.output != formatTable {
 		return w.app.printLine(l)
 	}
-	_, err := fmt.Fprintln(w.app.out, l)
+	_, err := fmt.Fprintln(w.app.out, oneLine(l.String()))
 	return err
 }
 

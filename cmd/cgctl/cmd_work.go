@@ -25,6 +25,7 @@ type workFlags struct {
 	memory   int64 // MiB
 	maxSize  int64 // MiB
 	untilEOF bool
+	roots    []string
 }
 
 func (a *app) jobWorkCommand() *cobra.Command {
@@ -46,6 +47,8 @@ func (a *app) jobWorkCommand() *cobra.Command {
 			"exits at about twice this value (default: no limit)")
 	f.Var((*mibFlag)(&w.maxSize), "max-size-mib",
 		"maximum repository size, in MiB or with a unit (default: 16GiB)")
+	f.StringSliceVar(&w.roots, "source-roots", nil,
+		"read local repositories and credentials only under these directories (default: anywhere)")
 	f.BoolVar(&w.untilEOF, "until-eof", false, "exit when standard input is closed")
 	return cmd
 }
@@ -69,7 +72,12 @@ func (a *app) work(ctx context.Context, f workFlags) error {
 		}
 		f.cache = filepath.Join(dir, "codegraph", "worker")
 	}
-	cache, err := checkout.Open(f.cache, checkout.Options{MaxBytes: f.maxSize << 20})
+	for _, root := range f.roots {
+		if !filepath.IsAbs(root) {
+			return invalid("--source-roots: %q is not an absolute path", root)
+		}
+	}
+	cache, err := checkout.Open(f.cache, checkout.Options{MaxBytes: f.maxSize << 20, Roots: f.roots})
 	if err != nil {
 		return err
 	}
@@ -78,7 +86,7 @@ func (a *app) work(ctx context.Context, f workFlags) error {
 	if err != nil {
 		return err
 	}
-	w := &worker{app: a, cache: cache, host: host, states: f.cache + ".state",
+	w := &worker{app: a, cache: cache, host: host,
 		id: fmt.Sprintf("%s pid %d %s", host, os.Getpid(), uuid.NewString()[:8])}
 	return a.connect(ctx, func(ctx context.Context, c *codegraph.Client) error {
 		w.client = c

@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // Exit codes.
@@ -81,31 +82,35 @@ func (a *app) finish(ctx context.Context, err error) int {
 func (a *app) explain(err error) {
 	var usage usageError
 	if errors.As(err, &usage) {
-		fmt.Fprintf(a.err, "cgctl: %v\n  `cgctl --help` lists the commands and flags\n", err)
+		fmt.Fprintf(a.err, "cgctl: %s\n  `cgctl --help` lists the commands and flags\n",
+			safetext.Lines(shortened(err.Error())))
 		return
 	}
 	var e *graph.Error
 	if !errors.As(err, &e) {
-		fmt.Fprintf(a.err, "cgctl: %v\n", err)
+		fmt.Fprintf(a.err, "cgctl: %s\n", safetext.Line(shortened(err.Error())))
 		return
 	}
-	fmt.Fprintf(a.err, "cgctl: %s\n", message(e))
+	fmt.Fprintf(a.err, "cgctl: %s\n", safetext.Line(shortened(message(e))))
 	var answer *codegraph.Error
 	rendered := ""
 	if errors.As(err, &answer) {
 		rendered = strings.TrimPrefix(answer.Detail.GetRendered(), message(e)+"\n")
 	}
 	if rendered != "" {
-		fmt.Fprintln(a.err, strings.TrimRight(rendered, "\n"))
+		fmt.Fprintln(a.err, safetext.Lines(strings.TrimRight(rendered, "\n")))
 	}
 	if remedy := a.remedy(e, answer); remedy != "" && !strings.Contains(rendered, remedy) {
-		fmt.Fprintf(a.err, "  %s\n", remedy)
+		fmt.Fprintf(a.err, "  %s\n", safetext.Line(shortened(remedy)))
 	}
 	if candidates := codegraph.Candidates(err); len(candidates) > 0 {
 		t := symbolTable(candidates)
 		fmt.Fprint(a.err, t.text(true))
 	}
 }
+
+// shortened keeps secrets and huge arguments out of an error. Nodes cut theirs to half this size.
+func shortened(text string) string { return safetext.Clip(safetext.RedactURLs(text), 2048) }
 
 // remedy is what the user can do.
 func (a *app) remedy(e *graph.Error, answer *codegraph.Error) string {

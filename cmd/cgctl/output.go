@@ -10,7 +10,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-	"gopkg.in/yaml.v3"
+
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 const (
@@ -54,21 +55,21 @@ func (t *table) add(cells ...any) {
 }
 
 // addBelow adds lines under the last row.
-func (t *table) addBelow(text string) { t.below[len(t.below)-1] += text }
+func (t *table) addBelow(text string) { t.below[len(t.below)-1] += safetext.Lines(text) }
 
 // oneLine keeps a cell on its line.
 func oneLine(s string) string {
 	if s == "" {
 		return "-"
 	}
-	return strings.NewReplacer("\r\n", " ", "\n", " ", "\t", " ").Replace(s)
+	return safetext.Line(s)
 }
 
 // text renders the table; nothing follows the last row.
 func (t *table) text(headers bool) string {
 	lines := t.rows
 	if headers {
-		lines = append([][]string{t.headers}, t.rows...)
+		lines = append([][]string{texts(t.headers, safetext.Line)}, t.rows...)
 	}
 	var width []int
 	for _, line := range lines {
@@ -131,30 +132,13 @@ func (a *app) printValue(v any) error {
 		var b bytes.Buffer
 		err = json.Indent(&b, raw, "", "  ")
 		b.WriteByte('\n')
-		raw = b.Bytes()
+		raw = safetext.JSON(b.Bytes())
 	}
 	if err != nil {
 		return err
 	}
 	_, err = a.out.Write(raw)
 	return err
-}
-
-// toYAML rewrites JSON, which is YAML already, in block style; keys keep their order.
-func toYAML(raw []byte) ([]byte, error) {
-	var n yaml.Node
-	if err := yaml.Unmarshal(raw, &n); err != nil {
-		return nil, err
-	}
-	plain(&n)
-	return yaml.Marshal(&n)
-}
-
-func plain(n *yaml.Node) {
-	n.Style = 0
-	for _, c := range n.Content {
-		plain(c)
-	}
 }
 
 // protoJSON is a message that marshals under its protobuf names, unset fields included.
@@ -166,7 +150,15 @@ func (m protoJSON) MarshalJSON() ([]byte, error) {
 }
 
 // printLine writes a value as one line of JSON, for answers that go on.
-func (a *app) printLine(v any) error { return json.NewEncoder(a.out).Encode(v) }
+func (a *app) printLine(v any) error {
+	raw, err := json.Marshal(v)
+	if err == nil {
+		_, err = a.out.Write(append(safetext.JSON(raw), '\n'))
+	}
+	return err
+}
 
 // note writes a status line to stderr.
-func (a *app) note(format string, args ...any) { fmt.Fprintf(a.err, "# "+format+"\n", args...) }
+func (a *app) note(format string, args ...any) {
+	fmt.Fprintln(a.err, "# "+safetext.Line(fmt.Sprintf(format, args...)))
+}

@@ -2,11 +2,10 @@ package main
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
-	"unicode"
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // matchTable lists ranked results, each followed by its explanation and snippet.
@@ -14,7 +13,7 @@ func matchTable(resp *queryv1.SearchResponse) *table {
 	t := newTable("KIND", "NAME", "LOCATION", "REPO", "SCORE").numbers(4)
 	for i, score := range resp.GetScores()[:min(len(resp.GetScores()), len(resp.GetSymbols()))] {
 		s := resp.GetSymbols()[i]
-		t.add(s.GetKind(), escapeControls(title(s)), escapeControls(place(s)), s.GetRepo(),
+		t.add(s.GetKind(), title(s), place(s), s.GetRepo(),
 			fmt.Sprintf("%.3f", score))
 		if i < len(resp.GetExplanations()) {
 			t.addBelow(explanation(resp.GetExplanations()[i]))
@@ -42,22 +41,8 @@ func numberedSource(source *queryv1.SourceText) string {
 	var out []byte
 	number := source.GetLine()
 	for line := range strings.Lines(source.GetText()) {
-		out = fmt.Appendf(out, "%5d | %s\n", number, escapeControls(strings.TrimRight(line, "\r\n")))
+		out = fmt.Appendf(out, "%5d | %s\n", number, safetext.SourceLine(strings.TrimRight(line, "\r\n")))
 		number++
 	}
 	return string(out)
-}
-
-// escapeControls shows control characters and direction overrides as escapes, so that text from a
-// repository cannot drive the terminal. Tabs stay.
-func escapeControls(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		if r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
-			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/ingest"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // progress shows how far an ingest is: one line that is written over on a terminal, else a line
@@ -44,7 +45,7 @@ func (p *progress) line(line string) {
 	if now.Sub(p.last) < every {
 		return
 	}
-	p.last = now
+	p.last, line = now, safetext.Line(line)
 	if !p.terminal {
 		fmt.Fprintln(p.out, line)
 		return

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 	"time"
 
@@ -45,7 +44,7 @@ func (a *app) openStateIn(dir, root string) *ingest.State {
 	}
 	s, err := ingest.OpenState(dir, root)
 	if err != nil {
-		fmt.Fprintf(a.err, "# incremental state unavailable, reading every file: %v\n", err)
+		a.note("incremental state unavailable, reading every file: %v", err)
 		return nil
 	}
 	return s
@@ -131,7 +130,7 @@ func (a *app) takeIn(ctx context.Context, c *codegraph.Client, project *ingest.P
 		t.state = nil
 	}
 	if err := t.state.Remember(report.Memory, im.RepoID(), at); err != nil {
-		fmt.Fprintf(a.err, "# cannot save incremental state; the next ingest will read every file: %v\n",
+		a.note("cannot save incremental state; the next ingest will read every file: %v",
 			err)
 	}
 	a.awaitReads(ctx, c, uint64(at))
@@ -148,7 +147,7 @@ func (a *app) awaitReads(ctx context.Context, c *codegraph.Client, token uint64)
 		behind = append(behind, err.Error())
 	}
 	for _, b := range behind {
-		fmt.Fprintf(a.err, "# committed, but queries may not show it yet: %s\n", b)
+		a.note("committed, but queries may not show it yet: %s", b)
 	}
 }
 
@@ -158,8 +157,7 @@ func (a *app) readFiles(ctx context.Context, im *codegraph.Import, project *inge
 	foreign := map[codegraph.Package]bool{}
 	for _, p := range im.Foreign() {
 		foreign[p] = true
-		fmt.Fprintf(a.err,
-			"# package %s %s belongs to another repository; its symbols are stored separately\n",
+		a.note("package %s %s belongs to another repository; its symbols are stored separately",
 			p.Manager, p.Name)
 	}
 	return ingest.Run(ctx, project, ingest.Options{Repo: im.RepoID(), Workers: t.workers,

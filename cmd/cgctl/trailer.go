@@ -29,18 +29,18 @@ func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {
 	}
 	parts = append(parts, revisions(t.GetRevisions())...)
 	parts = append(parts, elapsed(t.GetCost().GetElapsedMicros()))
-	fmt.Fprintln(a.err, "# "+strings.Join(parts, ", "))
+	a.note("%s", strings.Join(parts, ", "))
 	if c := changesText(t.GetChanges()); c != "" {
-		fmt.Fprintln(a.err, "# "+c)
+		a.note("%s", c)
 	}
 	if steps := t.GetProfile(); len(steps) > 0 && a.flags.output == formatTable {
 		for line := range strings.Lines(profileText(steps)) {
-			fmt.Fprint(a.err, "# "+line)
+			a.note("%s", strings.TrimSuffix(line, "\n"))
 		}
 	}
 	var err error
 	for _, g := range t.GetGaps() {
-		fmt.Fprintln(a.err, "# gap: "+gapText(g))
+		a.note("gap: %s", gapText(g))
 		if g.GetPartial() && !a.asked(g, count) {
 			err = errPartial
 		}
@@ -50,10 +50,10 @@ func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {
 		if w.GetHint() != "" {
 			text += "; " + w.GetHint()
 		}
-		fmt.Fprintln(a.err, "# warning: "+text)
+		a.note("warning: %s", text)
 	}
 	for _, l := range t.GetLate() {
-		fmt.Fprintf(a.err, "# late: shard %d has reported no progress for %s: %s\n",
+		a.note("late: shard %d has reported no progress for %s: %s",
 			l.GetShardId(), elapsed(1000*l.GetAgeMillis()), l.GetCause())
 	}
 	return err

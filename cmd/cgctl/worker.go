@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest"
 	"github.com/codegraphdb/codegraph/ingest/checkout"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // worker does jobs, one at a time. That a revision gets in once, whoever else has had the job, is
@@ -24,7 +25,6 @@ type worker struct {
 	cache  *checkout.Cache
 	id     string
 	host   string
-	states string // directory of what is remembered of the clones
 }
 
 const lookAgain = time.Second // while something is in the way
@@ -43,9 +43,23 @@ func (w *worker) run(ctx context.Context, idle time.Duration) error {
 		case resp.GetJob() != nil:
 			w.do(ctx, resp.GetJob())
 			since = time.Now()
+			fallthrough
+		default:
+			w.removeOrphans(ctx)
 		}
 	}
 	return nil
+}
+
+// removeOrphans removes the clones of repositories that were deleted.
+func (w *worker) removeOrphans(ctx context.Context) {
+	resp, err := w.client.Sources(ctx, "")
+	if err != nil {
+		return // the next idle round tries again
+	}
+	if err := w.cache.Retain(texts(resp.GetSources(), (*adminv1.Source).GetUrl)); err != nil {
+		w.app.note("cannot remove the clone of a deleted repository: %v", err)
+	}
 }
 
 func pause(ctx context.Context, d time.Duration) {
@@ -57,7 +71,8 @@ func pause(ctx context.Context, d time.Duration) {
 
 // do does a job and says what came of it.
 func (w *worker) do(ctx context.Context, job *adminv1.Job) {
-	w.log(job, "attempt %d, from %s", job.GetAttempt(), job.GetSource().GetUrl())
+	w.log(job, "attempt %d, from %s", job.GetAttempt(),
+		safetext.RedactURL(job.GetSource().GetUrl()))
 	h := hold(ctx, w.client, job)
 	note, err := w.takeIn(h)
 	lost := context.Cause(h.ctx)
@@ -83,7 +98,7 @@ func (w *worker) do(ctx context.Context, job *adminv1.Job) {
 }
 
 func (w *worker) log(job *adminv1.Job, format string, args ...any) {
-	fmt.Fprintf(w.app.err, "# job %d, %s: %s\n", job.GetId(), job.GetSource().GetRepo(),
+	w.app.note("job %d, %s: %s", job.GetId(), job.GetSource().GetRepo(),
 		fmt.Sprintf(format, args...))
 }
 
@@ -242,7 +257,7 @@ func (w *worker) one(h *held, clone *checkout.Clone, commit string,
 		return err
 	}
 	defer project.Close()
-	state := w.app.openStateIn(w.states, project.Root)
+	state := w.app.openStateIn(clone.StateDir(), project.Root)
 	defer state.Close()
 	expect := graph.Timestamp(stored.GetTimestamp())
 	began := time.Now()
@@ -287,7 +302,7 @@ func (w *worker) audited(h *held, clone *checkout.Clone) (*audited, error) {
 		return nil, err
 	}
 	defer project.Close()
-	state := w.app.openStateIn(w.states, project.Root)
+	state := w.app.openStateIn(clone.StateDir(), project.Root)
 	defer state.Close()
 	return audit(h.ctx, w.client, project, auditing{repo: h.job.GetSource().GetRepo(),
 		files: auditFiles, seed: h.job.GetId(), state: state})

@@ -154,6 +154,7 @@ func (c *command) start(flags map[string]string) error {
 	if err != nil {
 		return err
 	}
+	go cleanClones(running, &opts, n.SourceURLs)
 	opts.WorkerToken = n.WorkerToken()
 	w, err := startWorkers(besideThis("cgctl"), opts, n.AwaitJob)
 	if err != nil {

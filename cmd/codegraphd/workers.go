@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -114,6 +115,9 @@ func (w *workers) run(ctx context.Context, number int, address string, logger *s
 			"--tls-key", w.opts.TLSKey)
 	} else if w.opts.Insecure {
 		args = append(args, "--insecure")
+	}
+	if len(w.opts.SourceRoots) > 0 {
+		args = append(args, "--source-roots", strings.Join(w.opts.SourceRoots, ","))
 	}
 	token := ""
 	if !w.opts.Secure() { // only this node accepts the token

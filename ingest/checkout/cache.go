@@ -1,8 +1,6 @@
 package checkout
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -22,6 +20,7 @@ type Options struct {
 	MaxFiles int           // of a tree; default: 2,000,000
 	Timeout  time.Duration // of one git command; default: 2 h
 	Keep     int           // clones; the one not used for longest goes first; default: 8
+	Roots    []string      // of local sources and credentials files; default: anywhere
 }
 
 func (o Options) withDefaults() Options {
@@ -110,8 +109,7 @@ func (c *Cache) Close() error { return c.lock.Close() }
 // Clone returns the clone of a source, empty if there was none. name is that of the repository; its
 // last part names the directory, as a clone made by hand would have it.
 func (c *Cache) Clone(name string, src Source) (*Clone, error) {
-	id := sha256.Sum256([]byte(src.URL))
-	home := filepath.Join(c.dir, hex.EncodeToString(id[:8]))
+	home := filepath.Join(c.dir, homeOf(src.URL))
 	base := filepath.Base(name)
 	if strings.HasPrefix(base, ".") || base == string(filepath.Separator) {
 		base = "repository"

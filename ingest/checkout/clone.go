@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // Source is where a clone comes from.
@@ -52,6 +53,9 @@ const (
 // Fetch gets what the source has now. show is told how far that is. name is what Resolve will be
 // asked for.
 func (k *Clone) Fetch(ctx context.Context, name string, show func(done, total uint64)) error {
+	if err := k.checkRoots(); err != nil {
+		return err
+	}
 	if err := k.readable(); err != nil {
 		return err
 	}
@@ -114,7 +118,8 @@ func (k *Clone) Resolve(ctx context.Context, name string) (string, error) {
 			return k.git(ctx, "rev-parse", "--verify", "--quiet", asked+"one^{commit}")
 		}
 	}
-	return "", graph.Errorf(op, graph.KindNotFound, "%s has no revision %q", k.src.URL, name).
+	return "", graph.Errorf(op, graph.KindNotFound, "%s has no revision %q",
+		safetext.RedactURL(k.src.URL), name).
 		WithRemedy("name a branch, a tag or a commit")
 }
 
@@ -205,7 +210,7 @@ func (k *Clone) explain(err error) error {
 	if !errors.As(err, &e) {
 		return err
 	}
-	out := graph.Errorf(op, graph.KindOther, "%s: %w", k.src.URL, err)
+	out := graph.Errorf(op, graph.KindOther, "%s: %w", safetext.RedactURL(k.src.URL), err)
 	switch {
 	case e.says("Authentication failed", "could not read Username", "could not read Password",
 		"Permission denied (", "error: 401", "error: 403"):

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // watchEvery is how often the size of a clone and the free space are looked at.
@@ -24,9 +25,10 @@ func (k *Clone) Env() []string {
 	home := k.cache.dir
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool {
 		own := strings.HasPrefix(v, "GIT_") && !strings.HasPrefix(v, "GIT_SSL_CA")
-		return own || strings.HasPrefix(v, "SSH_ASKPASS")
+		return own || strings.HasPrefix(v, "SSH_ASKPASS") || strings.HasPrefix(v, "CGCTL_")
 	})
 	env = append(env, "LC_ALL=C", "GIT_TERMINAL_PROMPT=0", "GIT_PAGER=cat", "GIT_CONFIG_NOSYSTEM=1",
+		"GIT_NO_LAZY_FETCH=1",
 		"GIT_ATTR_NOSYSTEM=1", "GIT_CONFIG_GLOBAL="+filepath.Join(home, configFile),
 		"GIT_CEILING_DIRECTORIES="+filepath.Dir(k.dir), "GIT_ALLOW_PROTOCOL="+k.src.protocol())
 	ssh := "ssh -o BatchMode=yes"
@@ -167,7 +169,7 @@ func (e *gitError) Error() string {
 			}
 		}
 	}
-	return "git " + e.command + ": " + why
+	return "git " + e.command + ": " + safetext.RedactURLs(why)
 }
 
 // Unwrap returns how the process ended.

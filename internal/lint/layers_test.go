@@ -146,7 +146,7 @@ const layers = `
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
-4 | codegraph graph api api/... internal/certs < internal/localcluster
+4 | codegraph graph api api/...           < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
 4 | graph ingest ingest/lang              < bench/resolve
 4 | graph embed ingest                    < bench/searcheval/corpus
@@ -174,8 +174,8 @@ const layers = `
     chaos/check chaos/report backup < chaos
 
 5 | node node/settings node/recovery graph backup backup/store internal/units internal/buildinfo
-    < cmd/codegraphd
-5 | graph                                 < cmd/cgctl/shell
+    ingest/checkout < cmd/codegraphd
+5 | graph internal/safetext               < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster

@@ -5,6 +5,7 @@ import (
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/cluster/jobs"
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 var states = map[jobs.State]adminv1.JobState{
@@ -25,8 +26,8 @@ func SourceOf(t *jobs.Table, repo string) *adminv1.Source {
 }
 
 func sourceOut(s *jobs.Source) *adminv1.Source {
-	return &adminv1.Source{Repo: s.Repo, Url: s.URL, Ref: s.Ref, CredentialsFile: s.Credentials,
-		Host: s.Host}
+	return &adminv1.Source{Repo: s.Repo, Url: safetext.RedactURL(s.URL), Ref: s.Ref,
+		CredentialsFile: s.Credentials, Host: s.Host}
 }
 
 // Prefix begins the names of jobs among google.longrunning.Operations.
@@ -42,9 +43,9 @@ func Out(j *jobs.Job) *adminv1.Job {
 	}
 	out := &adminv1.Job{Id: j.ID, Source: sourceOut(&j.Source), Revision: j.Revision,
 		History: j.History, Rewind: j.Rewind, Replace: j.Replace, State: states[j.State],
-		Attempt: j.Attempt, Worker: j.Worker.ID, Note: j.Note, QueuedMillis: j.QueuedMillis,
+		Attempt: j.Attempt, Worker: j.Worker.ID, QueuedMillis: j.QueuedMillis,
 		StartedMillis: j.StartedMillis, EndedMillis: j.EndedMillis,
-		Operation: Name(j.ID)}
+		Operation: Name(j.ID), Note: safetext.RedactURLs(j.Note)}
 	if j.Kind != 0 {
 		out.ErrorKind = j.Kind.String()
 	}

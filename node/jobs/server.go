@@ -80,7 +80,11 @@ func (s *Server) LeaseJob(ctx context.Context, req *adminv1.LeaseJobRequest) (
 		return &adminv1.LeaseJobResponse{}, nil
 	}
 	j, err := s.change(ctx, jobs.Change{Lease: &worker}) // none if another worker was faster
-	return &adminv1.LeaseJobResponse{Job: Out(j)}, err
+	resp := &adminv1.LeaseJobResponse{Job: Out(j)}
+	if j != nil {
+		resp.Job.Source.Url = j.Source.URL // only the worker gets the query string
+	}
+	return resp, err
 }
 
 // Await waits until there is a job for a worker; an error if there is none so soon.

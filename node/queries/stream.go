@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/moment"
@@ -14,6 +15,9 @@ import (
 // Execute implements QueryService: it streams the rows of a Cypher query.
 func (s *Server) Execute(req *queryv1.ExecuteRequest,
 	stream queryv1.QueryService_ExecuteServer) error {
+	if err := api.CheckParameters(req.GetParameters()); err != nil {
+		return err
+	}
 	params, err := wire.Params(req.GetParameters())
 	if err != nil {
 		return err

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
 // Kind says what is to be completed.
@@ -127,6 +129,7 @@ func fitting(words []string, word string) []string {
 	for _, w := range words {
 		small := strings.ToLower(w)
 		switch {
+		case strings.ContainsFunc(w, safetext.Unsafe): // a name from a repository
 		case strings.HasPrefix(w, word):
 			out = append(out, w)
 		case word != "" && word == strings.ToLower(word) && strings.HasPrefix(small, word):
