@@ -93,6 +93,11 @@ e2e-k8s: build image ## run the chart and the manifest on a real control plane (
 test-deploy: build ## check the chart, alerts, dashboards, Compose, Terraform and workflows
 	@scripts/test-deploy.sh
 
+.PHONY: e2e-security
+e2e-security: build ## check isolation, rotation and revocation on real clusters, and a planted leak
+	go build -tags chaosbug -o bin/chaosbug/ ./cmd/codegraphd
+	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./chaos
+
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
 	scripts/compat.sh

@@ -61,7 +61,8 @@ func (n *Node) readableCommit(ctx context.Context, o *queryv1.ReadOptions) (*vie
 	case failure != nil:
 		return nil, failure
 	case o.GetAsOfRepo() != "":
-		return nil, auth.NoRepository(o.GetAsOfRepo())
+		return nil, graph.Errorf("node.view", graph.KindNotFound, "there is no repository %q",
+			o.GetAsOfRepo()).WithRemedy("`cgctl repo list` shows them")
 	}
 	return nil, graph.Errorf("node.view", graph.KindNotFound,
 		"commit %q was never ingested; no revisions are stored", o.GetAsOfCommit()).

@@ -22,7 +22,7 @@ func (a *app) authCommand() *cobra.Command {
 		a.authVerb(&cobra.Command{Use: "whoami", Args: cobra.NoArgs, Example: "  cgctl auth whoami",
 			Short: "Show your user and grants"}, a.whoAmI),
 		a.authVerb(&cobra.Command{Use: "enable", Args: cobra.NoArgs,
-			Example: "  cgctl auth enable > admin.token", Short: "Require authentication on every node",
+			Example: "  cgctl auth enable", Short: "Require authentication on every node",
 			Long: "Require authentication on every node. Unless you present an admin's credentials, " +
 				"this first creates the user admin and prints a token for it that does not expire."},
 			a.enableAuth),
@@ -51,7 +51,7 @@ func (a *app) authCommand() *cobra.Command {
 func (a *app) tokenCommand() *cobra.Command {
 	ttl := durationFlag(defaultTokenTTL)
 	create := a.authVerb(&cobra.Command{Use: "create USER", Args: cobra.ExactArgs(1),
-		Example: "  cgctl auth token create ci --ttl 30d > ci.token",
+		Example: "  cgctl auth token create ci --ttl 30d",
 		Short:   "Create an API token and print it; it cannot be shown again"},
 		func(ctx context.Context, c *codegraph.Client, args []string) error {
 			_, err := a.createToken(ctx, c, args[0], time.Duration(ttl))

@@ -56,7 +56,7 @@ func (a *app) certsCommand() *cobra.Command {
 			return ca.IssueClient(args[0], time.Duration(f.lifetime))
 		})
 	gossip := &cobra.Command{Use: "gossip-key", Args: cobra.NoArgs,
-		Short: "Print a new key for gossip-key-file", Example: "  cgctl certs gossip-key > gossip.keys",
+		Short: "Print a new key for gossip-key-file", Example: "  cgctl certs gossip-key",
 		RunE: func(*cobra.Command, []string) error {
 			key := make([]byte, 32)
 			_, _ = rand.Read(key) // never fails

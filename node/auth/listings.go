@@ -35,7 +35,8 @@ func filterModel(c *Call, resp any) error {
 
 func checkListed(c *Call, req any) error {
 	if name := req.(*adminv1.ListRepositoriesRequest).GetName(); name != "" && c.hidden(name) {
-		return NoRepository(name)
+		return graph.Errorf("admin.ListRepositories", graph.KindNotFound,
+			"there is no repository %q", name).WithRemedy("`cgctl repo list` shows all")
 	}
 	return nil
 }

@@ -101,9 +101,3 @@ func unauthenticated(format string, args ...any) error {
 	return graph.Errorf(op, graph.KindUnauthorized, format, args...).
 		WithRemedy("pass a valid token (cgctl --token-file or CGCTL_TOKEN) or client certificate")
 }
-
-// NoRepository returns the error for a repository that does not exist or may not be read (A4).
-func NoRepository(name string) error {
-	return graph.Errorf(op, graph.KindNotFound, "there is no repository %.200q", name).
-		WithRemedy("`cgctl repo list` shows all")
-}

@@ -31,7 +31,7 @@ var securitySettings = []Setting{
 	{"auth-bootstrap-token-file", "", "file with admin tokens of at least 32 characters, one per " +
 		"line; a node with this setting always requires authentication",
 		str(func(o *Options) *string { return &o.BootstrapTokenFile })},
-	{"auth-max-staleness", "3s", "how long a node that has lost the meta leader, and so would miss " +
+	{"auth-max-staleness", "2s", "how long a node that has lost the meta leader, and so would miss " +
 		"revocations, keeps serving authenticated requests; 0 is no limit",
 		func(o *Options, v string) (err error) {
 			o.AuthMaxStaleness, err = units.ParseDuration(v)
