@@ -52,7 +52,8 @@ func (n *Node) WorkerToken() string { return n.security.guard.WorkerToken() }
 // staleAccess fails while this node may have missed a revocation.
 func (n *Node) staleAccess() error {
 	limit := n.opts.AuthMaxStaleness
-	if limit == 0 || time.Since(*n.security.leaderSeen.Load()) < limit {
+	if limit == 0 || time.Since(*n.security.leaderSeen.Load()) < limit ||
+		n.meta.running() && n.meta.leader() != "" {
 		return nil
 	}
 	return graph.Errorf("auth", graph.KindUnavailable,

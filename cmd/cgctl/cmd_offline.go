@@ -164,7 +164,7 @@ func (r *recoverRun) printReport(report *backup.Recovery) error {
 		r.note("at least %d committed transactions are among them", report.LostTransactions)
 	}
 	for _, w := range report.Warnings {
-		r.note("%s", escapeControls(w))
+		r.note("%s", oneLine(w))
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func TestOutputIsEscaped(t *testing.T) {
 
 func TestStructuredOutputKeepsText(t *testing.T) {
 	want := map[string]any{hostileText: []any{hostileText, "true", "1", "", "null", "😀\uFFFE", nil,
-		true, 1.5}, strings.Repeat("k", 2000): map[string]any{}}
+		true, 1.5, "a\nb", "\n", "\ta\n b"}, strings.Repeat("k", 2000): map[string]any{}}
 	for format, decode := range map[string]func([]byte, any) error{formatJSON: json.Unmarshal,
 		formatYAML: yaml.Unmarshal} {
 		var out bytes.Buffer

@@ -35,7 +35,10 @@ func yamlNode(d *json.Decoder) (*yaml.Node, error) {
 	case nil:
 		n.Value = "null"
 	case string:
-		if n.Tag = "!!str"; strings.ContainsFunc(token, safetext.Unsafe) {
+		n.Tag = "!!str"
+		// A literal block, the default for several lines, does not keep leading white space reliably.
+		if safetext.Lines(token) != token ||
+			strings.Contains(token, "\n") && strings.TrimLeft(token, " \t\n") != token {
 			n.Style = yaml.DoubleQuotedStyle
 		}
 	case json.Delim:

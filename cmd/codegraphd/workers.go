@@ -111,8 +111,7 @@ func (w *workers) run(ctx context.Context, number int, address string, logger *s
 		"--cache", filepath.Join(w.opts.DataDir, "workers", strconv.Itoa(number)),
 		"--idle", workerIdle.String(), "--memory-mib", strconv.FormatInt(w.opts.WorkerMemory>>20, 10)}
 	if w.opts.Secure() {
-		args = append(args, "--tls-ca", w.opts.TLSCA, "--tls-cert", w.opts.TLSCert,
-			"--tls-key", w.opts.TLSKey)
+		args = append(args, "--tls-ca", w.opts.TLSCA)
 	} else if w.opts.Insecure {
 		args = append(args, "--insecure")
 	}
@@ -125,7 +124,7 @@ func (w *workers) run(ctx context.Context, number int, address string, logger *s
 	}
 	cmd := exec.CommandContext(ctx, w.program, args...)
 	cmd.Env = append(os.Environ(), "CGCTL_CONFIG="+os.DevNull, "CGCTL_TOKEN="+token,
-		"CGCTL_TOKEN_FILE=")
+		"CGCTL_TOKEN_FILE=", "CGCTL_TLS_CERT="+w.opts.TLSCert, "CGCTL_TLS_KEY="+w.opts.TLSKey)
 	cmd.Stderr = &lineLogger{logger: logger}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = workerStops

@@ -98,7 +98,7 @@ func (g *Guard) Serve(ctx context.Context, method string, req any,
 		return handler(ctx)
 	}
 	err := c.admit()
-	if denied(err) || err != nil && !c.caller.Enforced {
+	if denied(err) && c.caller.Enforced {
 		g.catchUp(ctx)
 		err = c.admit()
 	}

@@ -17,7 +17,10 @@ func (c *Call) hidden(repo string) bool { return !c.caller.CanRead(repo) }
 
 func filterStatus(c *Call, resp any) error {
 	status := resp.(*adminv1.StatusResponse)
-	status.Repositories = 0
+	if c.caller.IsAdmin() {
+		return nil
+	}
+	status.Repositories, status.Warnings = 0, nil
 	for _, r := range c.guard.State.Snapshot().Repositories() {
 		if !c.hidden(r.Name) {
 			status.Repositories++
@@ -74,7 +77,11 @@ func filterSources(c *Call, resp any) error {
 }
 
 func filterJob(c *Call, resp any) error {
-	c.filterSource(resp.(*adminv1.AddJobResponse).GetJob().GetSource())
+	source := resp.(*adminv1.AddJobResponse).GetJob().GetSource()
+	if c.hidden(source.GetRepo()) { // a repeated request id returns the earlier job
+		return graph.Errorf(op, graph.KindConflict, "the request id was used for another repository")
+	}
+	c.filterSource(source)
 	return nil
 }
 

@@ -189,6 +189,7 @@ func (s *Server) listAt(ctx context.Context, node string) ([]*queryv1.RunningQue
 func (s *Server) CancelQuery(ctx context.Context, req *queryv1.CancelQueryRequest) (
 	*queryv1.CancelQueryResponse, error) {
 	id := req.GetQueryId()
+	auth.Destructive(ctx) // also as KILL QUERY
 	if !auth.From(ctx).IsAdmin() {
 		own, err := s.ListQueries(ctx, nil)
 		if err != nil || !slices.ContainsFunc(own.GetQueries(),
