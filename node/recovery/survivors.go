@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -114,7 +115,7 @@ func later(term, index, otherTerm, otherIndex uint64) bool {
 }
 
 func (m *remains) addReplica(d cluster.Descriptor) error {
-	best := &replica{id: d.ID, slots: graph.SlotRange{Lo: uint16(d.Lo), Hi: uint16(d.Hi)}}
+	best := &replica{id: d.ID, slots: d.Slots()}
 	var at shard.Stats
 	var node string
 	for _, s := range m.survivors {
@@ -139,6 +140,9 @@ func (m *remains) addReplica(d cluster.Descriptor) error {
 	if !slices.ContainsFunc(d.Replicas, func(r cluster.Replica) bool { return r.Node == node }) {
 		m.warn("%s was not a voter and may be far behind", best)
 	}
+	if at.Frozen != 0 {
+		m.warn("%s was being split or merged; writes to the shards that replaced it are lost", best)
+	}
 	m.replicas = append(m.replicas, best)
 	return nil
 }
@@ -149,7 +153,8 @@ func (m *remains) openReplica(s *survivor, of *replica) (*shard.Shard, error) {
 		return nil, nil
 	}
 	original := datadir.Dir{Path: s.origin} // the copy is also marked if only its log is damaged
-	if _, err := os.Stat(original.Shard(of.id, "CORRUPT")); err == nil {
+	mark, err := os.ReadFile(original.Shard(of.id, "CORRUPT"))
+	if err == nil && !bytes.Contains(mark, []byte(group.ErrDiverged.Error())) {
 		return nil, errors.New("it was found to be corrupt")
 	}
 	state, err := shard.Open(s.Shard(of.id, "db"), shard.Options{ID: of.id, Shared: m.shared})
