@@ -31,7 +31,7 @@ func randomOperator(rng *rand.Rand, now int64, open []*Operator) Command {
 		return &CancelOperator{about, "test", now}
 	}
 	steps := []OperatorStep{StepCheck, StepLearner, StepCatchUp, StepVoter, StepRemove, StepUndo}
-	return &AdvanceOperator{about, steps[rng.IntN(len(steps))], "", now}
+	return &AdvanceOperator{ID: about, Step: steps[rng.IntN(len(steps))], NowMillis: now}
 }
 
 // TestIncarnations: under random operators a replica that has left the map never comes back, a

@@ -84,8 +84,8 @@ func (r *transcript) run(t *testing.T, td *datadriven.TestData) string {
 		d := r.straight.Snapshot().Meta()
 		return fmt.Sprintf("epoch %d, voters %v, learners %v\n", d.Epoch, d.Replicas, d.Learners)
 	case "advance":
-		return r.operate(&AdvanceOperator{r.arg("id"), OperatorStep(r.arg("step")), r.arg("result"),
-			r.now()})
+		return r.operate(&AdvanceOperator{ID: r.arg("id"), Step: OperatorStep(r.arg("step")),
+			Result: r.arg("result"), NowMillis: r.now()})
 	case "cancel":
 		return r.operate(&CancelOperator{r.arg("id"), r.arg("reason"), r.now()})
 	case "job":

@@ -58,14 +58,27 @@ func (r *Replica) configure() bool {
 // index of the log.
 func (r *Replica) Carry(ctx context.Context,
 	current func(context.Context) (*cluster.Operator, error)) (uint64, error) {
-	r.changing.Lock()
-	defer r.changing.Unlock()
+	end, err := r.beginStep(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer end()
 	o, err := current(ctx)
 	if err != nil {
 		return 0, err
 	}
 	err = r.membership().Carry(ctx, o)
 	return r.raft.LastIndex(), err
+}
+
+// beginStep waits until no other step of an operator runs here.
+func (r *Replica) beginStep(ctx context.Context) (end func(), err error) {
+	select {
+	case r.changing <- struct{}{}:
+		return func() { <-r.changing }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 func (r *Replica) membership() *Membership {

@@ -148,8 +148,11 @@ const trimAfter = 5 * time.Second
 // current is as for Carry. It returns the cut of a split, or the index of the freeze.
 func (r *Replica) Reshard(ctx context.Context,
 	current func(context.Context) (*cluster.Operator, error)) (graph.Slot, uint64, error) {
-	r.changing.Lock()
-	defer r.changing.Unlock()
+	end, err := r.beginStep(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+	defer end()
 	// A command of this term cannot overtake the step that another leader does later.
 	term := r.LeaderTerm()
 	o, err := current(ctx)

@@ -41,8 +41,8 @@ type Replica struct {
 
 	replicaEnds
 	replicaFacts
-	snapshotAt int64      // bytes of log at which a snapshot is taken
-	changing   sync.Mutex // held while an operator's step is carried out
+	snapshotAt int64         // bytes of log at which a snapshot is taken
+	changing   chan struct{} // has an element while an operator's step is carried out
 }
 
 // replicaEnds are the ways in which a replica ends.
@@ -69,8 +69,8 @@ func open(d Deps, desc cluster.Descriptor, self cluster.Replica) (*Replica, erro
 func newReplica(d Deps, desc cluster.Descriptor, self cluster.Replica) *Replica {
 	r := &Replica{id: desc.ID, label: strconv.FormatUint(desc.ID, 10), self: self,
 		local: raft.ServerID(self.ServerID()), mapped: make(chan struct{}, 1),
-		snapshotAt: d.SnapshotAt,
-		logger:     d.Logger.With("shard", desc.ID), applied: &signal{},
+		snapshotAt: d.SnapshotAt, changing: make(chan struct{}, 1),
+		logger: d.Logger.With("shard", desc.ID), applied: &signal{},
 		fence: NewFence(fmt.Sprintf("shard %d", desc.ID), d.Fatal)}
 	r.fatal, r.condemn, r.stop = d.Fatal, d.Shard.OnCorrupt, make(chan struct{})
 	r.desc.Store(&desc)
