@@ -24,6 +24,7 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 	addresses := flags.String("addresses", "", "nodes that run already, in clear text")
 	repos := flags.String("repos", "", "what the nodes of -addresses have")
 	memory := flags.String("memory", "2GiB", "limit of each node")
+	auth := flags.Bool("auth", false, "enable authentication, and query with an admin's API token")
 	flags.Int64Var(&b.Edges, "edges", 0, "how many edges the nodes of -addresses have")
 	flags.StringVar(&b.Dir, "dir", "", "directory that keeps the exported graph for further runs")
 	flags.StringVar(&b.Peers, "peers", ".inputs/peers", "directory of scripts/peers.sh")
@@ -45,6 +46,13 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 	}
 	defer func() { err = errors.Join(err, c.stop()) }()
 	b.Addresses = c.local.Addresses()
+	if *auth {
+		var token struct{ Secret string }
+		err := c.ask(ctx, &token, "auth", "enable")
+		if err := errors.Join(err, os.Setenv("CGCTL_TOKEN", token.Secret)); err != nil {
+			return 0, err
+		}
+	}
 	for _, dir := range flags.Args() {
 		in, err := openInput(dir)
 		if err != nil {

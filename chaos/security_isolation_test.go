@@ -127,9 +127,20 @@ func findLeaks(t *testing.T, binary string) (leaks []string) {
 	}
 	compare("ingested", 1, queryv1.ReadMode_READ_MODE_SNAPSHOT)
 
-	for _, s := range []*secured{both, only} {
-		s.tool(s.as("admin", "query", "MATCH (f {name: 'Open'}) SET f:Hot, f.owner = 'core'")...)
+	both.addUser("bob", "writer", "team/*")
+	both.addUser("bob", "reader", "*")
+	both.addUser("carol", "writer", "team/a")
+	for _, change := range []string{"(f {name: 'Shared'}) SET f.x = 1",
+		"({name: 'ZebraKey'})-->(f:ExternalSymbol) SET f:X",
+		"({name: 'Shared'})-[e:CALLS]->({name: 'Open'}) SET e.x = 1",
+		"(f {name: 'Open'}) CREATE (f)-[:T]->(f)"} {
+		if p := run(t.Context(), "cgctl", both.as("bob", "query", "MATCH "+change)...); p.wait() != 3 {
+			t.Errorf("a writer of A changes more than A: %v", p)
+		}
 	}
+	const annotate = "MATCH (f {name: 'Open'})-[e:CALLS]->() SET f:Hot, f.owner = 'core', e.n = 1"
+	both.tool(both.as("carol", "query", annotate)...)
+	only.tool(only.as("admin", "query", annotate)...)
 	both.tool(both.as("admin", "query", "MATCH (a {name: 'Open'}), (b {name: 'Shared'}) "+
 		"SET b:Hot:Zebra, b.zebra = 1 CREATE (a)-[:ZEBRA]->(b), (:Hot {name: 'zebra'})-[:T]->(a)")...)
 	both.write("a/store/more.go", "package store\n\nfunc More() { Open() }\n")

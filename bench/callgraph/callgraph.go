@@ -12,7 +12,6 @@ import (
 	"slices"
 	"time"
 
-	codegraph "github.com/codegraphdb/codegraph"
 	"github.com/codegraphdb/codegraph/bench/drive"
 )
 
@@ -173,7 +172,7 @@ func (b *Bench) exported(ctx context.Context, dir string) (x extent, err error) 
 
 // export writes the graph and what is asked about it into dir.
 func (b *Bench) export(ctx context.Context, dir string) (err error) {
-	c, err := codegraph.Dial(ctx, codegraph.Options{Addresses: b.Addresses})
+	c, err := dial(ctx, b.Addresses)
 	if err != nil {
 		return err
 	}

@@ -40,6 +40,12 @@ type asker struct {
 	turn   atomic.Uint32
 }
 
+// dial authenticates with the token in CGCTL_TOKEN, if there is one.
+func dial(ctx context.Context, addresses []string) (*codegraph.Client, error) {
+	return codegraph.Dial(ctx,
+		codegraph.Options{Addresses: addresses, AuthToken: os.Getenv("CGCTL_TOKEN")})
+}
+
 // Drive is the driver of nodes: it carries out the tasks of its standard input about the graph in
 // dir. The nodes speak clear text, like the databases beside them.
 func Drive(ctx context.Context, addresses, dir string, tasks io.Reader, out io.Writer) (err error) {
@@ -48,7 +54,7 @@ func Drive(ctx context.Context, addresses, dir string, tasks io.Reader, out io.W
 		return err
 	}
 	all := strings.Split(addresses, ",")
-	if a.client, err = codegraph.Dial(ctx, codegraph.Options{Addresses: all}); err != nil {
+	if a.client, err = dial(ctx, all); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.client.Close()) }()

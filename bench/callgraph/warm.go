@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"time"
 
-	codegraph "github.com/codegraphdb/codegraph"
 	"github.com/codegraphdb/codegraph/bench/drive"
 )
 
@@ -21,7 +20,7 @@ func (b *Bench) warm(ctx context.Context, addr, dir string, questions []string) 
 	if a.in, err = drive.ReadInputs(filepath.Join(dir, "inputs.json")); err != nil {
 		return err
 	}
-	if a.client, err = codegraph.Dial(ctx, codegraph.Options{Addresses: []string{addr}}); err != nil {
+	if a.client, err = dial(ctx, []string{addr}); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.client.Close()) }()

@@ -12,7 +12,7 @@ import (
 func checkOpen(c *Call, req any) error {
 	r := req.(*ingestv1.OpenRequest)
 	c.audited = r.GetDelete() || r.GetReplace()
-	if err := c.caller.requireWrite(r.GetRepo()); err != nil {
+	if err := c.caller.RequireWrite(r.GetRepo()); err != nil {
 		return err
 	}
 	for _, in := range r.GetInputs() {
@@ -60,7 +60,7 @@ func (c *Call) writableImport(id graph.Timestamp) (graph.RepoID, error) {
 	case !ok:
 		return 0, graph.Errorf(op, graph.KindConflict, "import %s was aborted or never opened", id).
 			WithRemedy("start it again")
-	case c.caller.requireWrite(r.Name) != nil:
+	case c.caller.RequireWrite(r.Name) != nil:
 		return 0, c.caller.forbid("the writer role on the repository of import %s", id)
 	}
 	return r.ID, nil

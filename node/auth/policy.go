@@ -41,8 +41,8 @@ var policies = map[string]policy{
 
 	// Each request of a conversation passes through the policy of its own method.
 	queryAPI + "ConversationService/Converse": {level: public},
-	// Handlers limit these to the caller's repositories and queries (A3), and Execute requires
-	// graphWriter of a statement that writes.
+	// Handlers limit these to the caller's repositories and queries (A3), and Execute checks each
+	// change of a statement that writes.
 	queryAPI + "QueryService/Execute":       {level: reader},
 	queryAPI + "QueryService/Explain":       {level: reader},
 	queryAPI + "QueryService/GetSymbol":     {level: reader},

@@ -71,19 +71,23 @@ func (p *Principal) CanRead(repo string) bool {
 // ReadsAll reports whether the caller may read the whole graph, with what transactions created.
 func (p *Principal) ReadsAll() bool { return p.has(access.Reader, everything) }
 
-func (p *Principal) requireWrite(repo string) error {
+// RequireWriter fails unless the caller may write some repository.
+func (p *Principal) RequireWriter() error { return writer.admit(p) }
+
+// RequireWrite fails unless the caller may write a repository.
+func (p *Principal) RequireWrite(repo string) error {
 	if p.has(access.Writer, func(pattern string) bool { return access.Match(pattern, repo) }) {
 		return nil
 	}
 	return p.forbid("the writer role on repository %.200q", repo)
 }
 
-// RequireGraphWrite fails unless the caller may run transactions, which can touch any repository.
+// RequireGraphWrite fails unless the caller may run any transaction.
 func (p *Principal) RequireGraphWrite() error {
 	if p.has(access.Writer, everything) {
 		return nil
 	}
-	return p.forbid("the writer role on '*' to change vertices and edges")
+	return p.forbid("the writer role on '*' to change what belongs to no repository")
 }
 
 const op = "auth"

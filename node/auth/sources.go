@@ -15,7 +15,7 @@ func checkAddJob(c *Call, req any) error {
 	r := req.(*adminv1.AddJobRequest)
 	switch {
 	case r.GetSource() == nil:
-		return c.caller.requireWrite(r.GetRepo())
+		return c.caller.RequireWrite(r.GetRepo())
 	case !c.caller.IsAdmin():
 		return c.caller.forbid("the admin role to add a source")
 	case r.GetSource().GetUrl() == "/" && strings.HasPrefix(r.GetSource().GetHost(), "("):
@@ -42,5 +42,5 @@ func (c *Call) checkSourcePaths(paths ...string) error {
 }
 
 func checkForgetSource(c *Call, req any) error {
-	return c.caller.requireWrite(req.(*adminv1.ForgetSourceRequest).GetRepo())
+	return c.caller.RequireWrite(req.(*adminv1.ForgetSourceRequest).GetRepo())
 }

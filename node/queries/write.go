@@ -14,7 +14,7 @@ import (
 // with the memory of the question.
 func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
-	if err := auth.From(ctx).RequireGraphWrite(); err != nil {
+	if err := auth.From(ctx).RequireWriter(); err != nil {
 		return err
 	}
 	err := q.commit(ctx, req, params, send)
@@ -44,6 +44,9 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
 		if out, err = attempt.env.Write(ctx, id, req.GetQuery(), params); err != nil {
 			return nil, 0, err
 		}
+		if err := attempt.authorize(ctx, out.Part); err != nil {
+			return nil, 0, err
+		}
 		trailer = attempt.trailer(out.Trailer)
 		return out.Part, attempt.env.Snapshot.Timestamp, nil
 	})
@@ -56,6 +59,37 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
 	trailer.Token = max(trailer.Token, uint64(commit))
 	trailer.Changes = wire.Changes(&out.Changes)
 	return sendWritten(out, trailer, send)
+}
+
+// authorize lets the writer of some repositories change only the labels and properties of their
+// symbols, and of the edges that start at them.
+func (q *question) authorize(ctx context.Context, part *graph.TxnPart) error {
+	caller := auth.From(ctx)
+	denied := caller.RequireGraphWrite()
+	if denied == nil {
+		return nil
+	}
+	ids := make([]graph.VertexID, len(part.Mutations))
+	for i, m := range part.Mutations {
+		if m.Kind != graph.MutateSet || m.On.ID != (graph.EdgeID{}) {
+			return denied
+		}
+		ids[i] = m.On.Vertex.ID
+	}
+	vertices, err := q.env.Source.Lookup(ctx, ids, false)
+	if err != nil {
+		return err
+	}
+	for i := range vertices {
+		repo := q.env.Snapshot.RepoName(vertices[i].Repo)
+		if repo == "" {
+			return denied
+		}
+		if err := caller.RequireWrite(repo); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {
