@@ -95,7 +95,7 @@ test-deploy: build ## check the chart, alerts, dashboards, Compose, Terraform an
 
 .PHONY: e2e-security
 e2e-security: build ## check isolation, rotation and revocation on real clusters, and a planted leak
-	go build -tags chaosbug -o bin/chaosbug/ ./cmd/codegraphd
+	go build -tags 'grpcnotrace chaosbug' -o bin/chaosbug/ ./cmd/codegraphd
 	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./chaos
 
 .PHONY: compat

@@ -92,13 +92,13 @@ func findLeaks(t *testing.T, binary string) (leaks []string) {
 	}
 	both.tool(both.as("admin", "ingest", both.path("b"), "--name", "zebra/b")...)
 	token := both.addUser("alice", "reader", "team/*")
-	hidden := must(both.admin.Repositories(t.Context(), "zebra/b"))(t).GetRepositories()[0]
+	hidden := checked(both.admin.Repositories(t.Context(), "zebra/b"))(t).GetRepositories()[0]
 	keys := symbolKeys(t, both.admin)
 
 	compare := func(phase string, seed uint64, mode queryv1.ReadMode) {
 		probes := isolationProbes(keys, hidden.GetRevision(), seed, mode)
 		options := &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_STRONG}
-		must(both.admin.QueryAll(t.Context(), &queryv1.ExecuteRequest{Query: "RETURN 1",
+		checked(both.admin.QueryAll(t.Context(), &queryv1.ExecuteRequest{Query: "RETURN 1",
 			Options: options}))(t)
 		var readers []*codegraph.Client
 		for _, address := range both.Addresses() {
@@ -168,7 +168,7 @@ func hasMark(text string) bool { return strings.Contains(strings.ToLower(text), 
 
 // symbolKeys lists the keys of all vertices with an edge, of both repositories.
 func symbolKeys(t *testing.T, admin *codegraph.Client) (keys []string) {
-	res := must(admin.QueryAll(t.Context(), &queryv1.ExecuteRequest{
+	res := checked(admin.QueryAll(t.Context(), &queryv1.ExecuteRequest{
 		Query:   "MATCH ()--(n) RETURN DISTINCT n",
 		Options: &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_STRONG}}))(t)
 	for _, row := range res.Rows {

@@ -51,9 +51,9 @@ func newSecured(t *testing.T, binary string, founders, nodes int, args ...string
 	}
 	t.Cleanup(s.end)
 	for i := range founders {
-		noError(t, s.StartNode(i))
+		must(t, s.StartNode(i))
 	}
-	noError(t, s.WaitNodeReady(t.Context(), 0))
+	must(t, s.WaitNodeReady(t.Context(), 0))
 	s.start()
 	s.admin = s.dial(codegraph.Options{AuthTokenFile: s.path("admin.token")})
 	return s
@@ -63,28 +63,22 @@ func (s *secured) path(name string) string { return filepath.Join(s.dir, name) }
 
 func (s *secured) read(name string) string {
 	s.t.Helper()
-	return string(must(os.ReadFile(s.path(name)))(s.t))
+	return string(checked(os.ReadFile(s.path(name)))(s.t))
 }
 
 // write replaces a file atomically.
 func (s *secured) write(name, text string) {
 	s.t.Helper()
-	noError(s.t, os.MkdirAll(filepath.Dir(s.path(name)), 0o700))
-	noError(s.t, os.WriteFile(s.path("next"), []byte(text), 0o600))
-	noError(s.t, os.Rename(s.path("next"), s.path(name)))
+	must(s.t, os.MkdirAll(filepath.Dir(s.path(name)), 0o700))
+	must(s.t, os.WriteFile(s.path("next"), []byte(text), 0o600))
+	must(s.t, os.Rename(s.path("next"), s.path(name)))
 }
 
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func must[T any](v T, err error) func(*testing.T) T {
+// checked returns a result's value to a test, which fails on its error.
+func checked[T any](v T, err error) func(*testing.T) T {
 	return func(t *testing.T) T {
 		t.Helper()
-		noError(t, err)
+		must(t, err)
 		return v
 	}
 }
@@ -125,7 +119,7 @@ func (s *secured) options(o codegraph.Options) codegraph.Options {
 
 func (s *secured) dial(o codegraph.Options) *codegraph.Client {
 	s.t.Helper()
-	c := must(codegraph.Dial(s.t.Context(), s.options(o)))(s.t)
+	c := checked(codegraph.Dial(s.t.Context(), s.options(o)))(s.t)
 	s.t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -133,7 +127,7 @@ func (s *secured) dial(o codegraph.Options) *codegraph.Client {
 // logs returns the logs of all nodes.
 func (s *secured) logs() (all string) {
 	for i := range s.Size() {
-		all += string(must(os.ReadFile(s.LogFile(i)))(s.t))
+		all += string(checked(os.ReadFile(s.LogFile(i)))(s.t))
 	}
 	return all
 }

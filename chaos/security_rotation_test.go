@@ -87,17 +87,17 @@ func TestSecurityRotation(t *testing.T) {
 	for _, keys := range []string{oldKey + newKey, newKey + oldKey, newKey} {
 		step("gossip-key-file", func() {
 			s.write("gossip.keys", keys)
-			noError(t, s.Signal(0, syscall.SIGHUP))
+			must(t, s.Signal(0, syscall.SIGHUP))
 		})
 		if keys == oldKey+newKey { // the other steps give the clients time to reread it
 			s.addUser("app", "writer", "*")
 		}
 	}
 	time.Sleep(time.Second) // the interval at which clients reread their token
-	noError(t, s.admin.RevokeToken(t.Context(), oldToken))
+	must(t, s.admin.RevokeToken(t.Context(), oldToken))
 
 	// A restarted node has only the new CA and key, so it rejoins only if the others use them.
-	must(s.StopNode(2))(t)
+	checked(s.StopNode(2))(t)
 	s.startNode(2)
 	wait(t, readyWithin, "gossip under the new key", func() bool {
 		return s.samples(2, "codegraph_cluster_nodes")[`{alive="true"}`] == 3
@@ -114,21 +114,21 @@ func TestSecurityRevocation(t *testing.T) {
 	token := s.addUser("app", "reader", "*")
 	c := s.dial(codegraph.Options{AuthToken: token, Addresses: s.Addresses()[1:], Gateway: true})
 	for range 3 { // opens a conversation
-		noError(t, runCypher(t.Context(), c, "RETURN 1"))
+		must(t, runCypher(t.Context(), c, "RETURN 1"))
 	}
-	rows := must(c.Query(t.Context(), &queryv1.ExecuteRequest{Query: "UNWIND range(1, 3000) AS i " +
+	rows := checked(c.Query(t.Context(), &queryv1.ExecuteRequest{Query: "UNWIND range(1, 3000) AS i " +
 		"UNWIND range(1, 3000) AS j RETURN i, j",
 		Options: &queryv1.ReadOptions{MaxRows: 10_000_000}}))(t)
 	defer rows.Close()
 
 	began := time.Now()
-	noError(t, s.admin.RevokeToken(t.Context(), token))
+	must(t, s.admin.RevokeToken(t.Context(), token))
 	wait(t, readyWithin, "a refusal", func() bool {
 		return graph.IsKind(runCypher(t.Context(), c, "RETURN 1"), graph.KindUnauthorized)
 	})
 	t.Logf("new requests were refused after %v", time.Since(began))
 	wait(t, readWithin, "the end of the stream",
-		func() bool { return len(must(s.admin.ListQueries(t.Context()))(t).GetQueries()) == 0 })
+		func() bool { return len(checked(s.admin.ListQueries(t.Context()))(t).GetQueries()) == 0 })
 	t.Logf("the open stream ended after %v", time.Since(began))
 	var last error
 	for _, last = range rows.All() {
@@ -143,7 +143,7 @@ func TestSecurityRevocation(t *testing.T) {
 	// A node without a meta leader would miss the next revocation.
 	cutOff := s.dial(codegraph.Options{AuthToken: s.addUser("app", "reader", "*"),
 		Addresses: s.Addresses()[1:], Gateway: true, RetryFor: time.Millisecond})
-	must(cutOff.WhoAmI(t.Context()))(t)
+	checked(cutOff.WhoAmI(t.Context()))(t)
 	s.kill(0)
 	began = time.Now()
 	wait(t, readyWithin, "a refusal by the node that is cut off", func() bool {

@@ -13,10 +13,10 @@ func TestSecuritySources(t *testing.T) {
 	root := t.TempDir()
 	s := newSecured(t, filepath.Join(programs, "codegraphd"), 1, 1, "--source-roots="+root)
 	repository := func(dir string) string {
-		noError(t, os.MkdirAll(dir, 0o700))
-		noError(t, os.WriteFile(filepath.Join(dir, "a.py"), []byte("def f(): pass\n"), 0o600))
+		must(t, os.MkdirAll(dir, 0o700))
+		must(t, os.WriteFile(filepath.Join(dir, "a.py"), []byte("def f(): pass\n"), 0o600))
 		for _, args := range [][]string{{"init", "-q"}, {"add", "."}, {"commit", "-qm", "one"}} {
-			must(exec.Command("git", append([]string{"-C", dir, "-c", "user.name=test", "-c",
+			checked(exec.Command("git", append([]string{"-C", dir, "-c", "user.name=test", "-c",
 				"user.email=test@example.com"}, args...)...).Output())(t)
 		}
 		return dir
@@ -36,12 +36,12 @@ func TestSecuritySources(t *testing.T) {
 	s.tool(s.as("admin", "repo", "add", inside, "--wait")...) // the node's worker authenticates
 	s.tool(s.as("ci", "repo", "sync", "shop", "--wait")...)
 	clones := func() []string {
-		return must(filepath.Glob(filepath.Join(s.DataDir(0), "workers", "*", "*", "shop")))(t)
+		return checked(filepath.Glob(filepath.Join(s.DataDir(0), "workers", "*", "*", "shop")))(t)
 	}
 	if len(clones()) != 1 {
 		t.Fatalf("clones: %v", clones())
 	}
-	must(s.StopNode(0))(t) // ends the worker, so that the node has to remove the clone
+	checked(s.StopNode(0))(t) // ends the worker, so that the node has to remove the clone
 	s.startNode(0)
 	s.tool(s.as("ci", "repo", "delete", "shop")...)
 	wait(t, readyWithin, "the removal of the clone", func() bool { return len(clones()) == 0 })
