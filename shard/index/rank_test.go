@@ -29,7 +29,7 @@ func TestTextSelectionEqualsSorting(t *testing.T) {
 		p.text, s.parts = text.Build(), append(s.parts, p)
 	}
 	req := shardsearch.Request{Terms: fulltext.Terms("fig kiwi lime plum")}
-	req.Stats = s.stats(req.Terms).Stats
+	req.Stats = s.stats(req.Terms, nil).Stats
 	best := func(k int) []shardsearch.Candidate {
 		req.K = k
 		list := must(s.rank(&req)).Candidates
