@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -33,6 +34,10 @@ type Project struct {
 	maxBytes int64
 	root     *os.Root
 	git      *git // nil if git knows nothing of the tree
+
+	dependencies map[string][]string // by package manager
+	importRoots  []lang.ImportRoot
+	vendorDirs   map[string]bool // results of thirdParty
 }
 
 // Package is a package that a manifest of the tree declares and that others can import.
@@ -49,6 +54,7 @@ type File struct {
 	Language string // "" if its contents are not looked at
 	Skip     string // why it is skipped, as far as is known without reading it
 	changed  time.Time
+	broken   bool // a manifest that does not parse
 }
 
 // plain tells whether the file holds no source code: it gets a vertex, its contents are not read.
@@ -73,6 +79,7 @@ const (
 	SkipSlow       = "takes too long to parse"
 	SkipMemory     = "needs too much memory"
 	SkipSteps      = "takes too many steps to read"
+	SkipNotebook   = "notebook does not parse"
 )
 
 // Discover looks at the tree below root. Close the project after use.
@@ -160,12 +167,14 @@ func (p *Project) look(rel string) File {
 		f.Skip = p.closed(rel)
 	case !info.Mode().IsRegular():
 		f.Skip = SkipSpecial
-	case vendored(rel):
+	case p.vendored(rel):
 		f.Skip = SkipVendored
 	case info.Size() > p.maxBytes:
 		f.Skip = SkipTooLarge
 	case f.Language == "" && lang.Unread(rel):
 		f.Skip = SkipLanguage
+	case f.Language == "" && path.Ext(rel) == "":
+		f.Language, f.Skip = p.scriptLanguage(rel)
 	}
 	if info != nil && info.Mode().IsRegular() {
 		f.Size, f.changed = info.Size(), info.ModTime()

@@ -141,6 +141,8 @@ func classExpr(s string) (expr string, n int) {
 	for end < len(s) && s[end] != ']' {
 		if s[end] == '\\' {
 			end++
+		} else if n := strings.Index(s[end:], ":]"); strings.HasPrefix(s[end:], "[:") && n > 1 {
+			end += n + 1 // a class such as [:digit:]
 		}
 		end++
 	}
@@ -167,16 +169,6 @@ func classExpr(s string) (expr string, n int) {
 // vendoredDirs are directories that hold other people's code.
 var vendoredDirs = map[string]bool{"vendor": true, "node_modules": true,
 	"bower_components": true, "site-packages": true, "Godeps": true}
-
-// vendored tells whether a path lies in a directory of other people's code.
-func vendored(p string) bool {
-	for dir := path.Dir(p); dir != "." && dir != "/"; dir = path.Dir(dir) {
-		if vendoredDirs[path.Base(dir)] {
-			return true
-		}
-	}
-	return false
-}
 
 // fixtureDirs are directories whose packages nobody imports.
 var fixtureDirs = map[string]bool{"testdata": true, "fixtures": true, "__fixtures__": true,

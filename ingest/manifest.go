@@ -1,7 +1,9 @@
 package ingest
 
 import (
+	"bytes"
 	"cmp"
+	"net/url"
 	"path"
 	"path/filepath"
 	"slices"
@@ -30,12 +32,13 @@ func (p *Project) readManifests() {
 			p.manifest(i, p.mavenPackage)
 		case "compile_commands.json":
 			p.manifest(i, p.compileCommands)
-		case "tsconfig.json", "jsconfig.json", "tsconfig.base.json":
-			p.manifest(i, p.tsConfig)
+		case "Cargo.toml":
+			p.manifest(i, p.cargoPackage)
 		default:
 			p.manifest(i, p.tablePackage)
 		}
 	}
+	p.readSettings()
 	p.pythonPackages()
 	p.gradlePackages()
 	for _, m := range []string{graph.ManagerGo, graph.ManagerPython, graph.ManagerNPM,
@@ -88,12 +91,12 @@ func dirOf(p string) string {
 }
 
 func (p *Project) goModule(file string) {
-	data, skip := p.read(file)
-	if skip != "" {
+	data, ok := p.readManifest(file)
+	if !ok {
 		return
 	}
 	m, err := modfile.ParseLax(file, data, nil)
-	if err != nil || m.Module == nil {
+	if !p.parsed(file, err) || m.Module == nil {
 		return
 	}
 	u := lang.Unit{Manager: graph.ManagerGo, Dir: dirOf(file), Name: m.Module.Mod.Path,
@@ -116,10 +119,36 @@ func (p *Project) goModule(file string) {
 	p.addUnit(u, file)
 }
 
+// cargoPackage reads a Cargo.toml.
+func (p *Project) cargoPackage(file string) {
+	doc := p.readTOML(file)
+	for _, name := range stringsAt(doc, "package", "name") {
+		p.addUnit(lang.Unit{Manager: tables.ManagerCargo, Dir: dirOf(file), Name: name}, file)
+	}
+	p.cargoDependencies(doc)
+}
+
+// cargoDependencies records the crates of all dependency tables, including those of targets.
+func (p *Project) cargoDependencies(table map[string]any) {
+	for key, value := range table {
+		sub, _ := value.(map[string]any)
+		if !strings.HasSuffix(key, "dependencies") {
+			p.cargoDependencies(sub)
+			continue
+		}
+		for name := range sub {
+			p.addDependency(tables.ManagerCargo, strings.ReplaceAll(name, "-", "_"))
+		}
+	}
+}
+
 // tablePackage reads the manifest of a language that a table describes.
 func (p *Project) tablePackage(file string) {
 	manager, name := tables.Manifest(file, func() []byte {
-		data, _ := p.read(file) // what cannot be read names no package
+		data, _ := p.readManifest(file) // what cannot be read names no package
+		if path.Base(file) == "composer.json" {
+			p.parsed(file, decodeJSON(data, &struct{}{}))
+		}
 		return data
 	})
 	if name != "" {
@@ -153,4 +182,67 @@ func (p *Project) manifestName() string {
 		}
 	}
 	return ""
+}
+
+// separateNamesakes gives packages of the same name keys of their own, so that their symbols do not
+// merge. The one with the shortest directory keeps the name. units are sorted deepest first.
+func separateNamesakes(units []lang.Unit, own string) {
+	order := make([]*lang.Unit, len(units))
+	for i := range units {
+		order[i] = &units[i]
+	}
+	slices.SortStableFunc(order, func(a, b *lang.Unit) int { return cmp.Compare(len(a.Dir), len(b.Dir)) })
+	first := map[[2]string]string{}
+	for _, u := range order {
+		key := [2]string{u.Manager, u.Package}
+		if dir, taken := first[key]; !taken {
+			first[key] = u.Dir
+		} else if u.Name != "" && dir != u.Dir {
+			u.Package = own + "/" + url.PathEscape(u.Dir) + "/" + u.Name
+		}
+	}
+}
+
+// readManifest returns the text of a manifest of the tree without its byte order mark.
+func (p *Project) readManifest(file string) (data []byte, ok bool) {
+	if _, listed := p.File(file); !listed {
+		return nil, false
+	}
+	data, skip := p.read(file)
+	return bytes.TrimPrefix(data, byteOrderMark), skip == ""
+}
+
+// parsed reports whether err is nil, and otherwise marks the manifest as broken. Fixtures are often
+// broken on purpose, and nothing depends on them.
+func (p *Project) parsed(file string, err error) bool {
+	if f, ok := p.File(file); ok && err != nil && !fixture(dirOf(file)) {
+		f.broken = true
+	}
+	return err == nil
+}
+
+func (p *Project) addDependency(manager, name string) {
+	if p.dependencies == nil {
+		p.dependencies = map[string][]string{}
+	}
+	p.dependencies[manager] = append(p.dependencies[manager], name)
+}
+
+// readSettings reads the files that direct imports. They may refer to the packages of the tree.
+func (p *Project) readSettings() {
+	for i, f := range p.Files {
+		switch base := path.Base(f.Path); {
+		case f.Skip != "":
+		case base == "tsconfig.json", base == "jsconfig.json", base == "tsconfig.base.json":
+			p.manifest(i, p.tsConfig)
+		case (base == ".babelrc" || strings.Contains(base, ".config.")) && bundlerConfig.MatchString(base):
+			p.manifest(i, p.bundlerAliases)
+		default:
+			p.manifest(i, p.pythonProject)
+		}
+	}
+	for manager, names := range p.dependencies {
+		slices.Sort(names)
+		p.dependencies[manager] = slices.Compact(names)
+	}
 }

@@ -18,12 +18,12 @@ type compileCommand struct {
 // compileCommands takes the directories that are searched for headers, in their order, and the
 // macros that most commands define.
 func (p *Project) compileCommands(file string) {
-	data, skip := p.read(file)
-	if skip != "" {
+	data, ok := p.readManifest(file)
+	if !ok {
 		return
 	}
 	var all []compileCommand
-	if json.Unmarshal(data, &all) != nil {
+	if !p.parsed(file, json.Unmarshal(data, &all)) {
 		return
 	}
 	defined := map[string]int{}

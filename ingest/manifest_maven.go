@@ -34,15 +34,15 @@ type mavenProperty struct {
 
 // mavenPackage enters the artefact of a pom.xml.
 func (p *Project) mavenPackage(file string) {
-	data, skip := p.read(file)
-	if skip != "" {
+	data, ok := p.readManifest(file)
+	if !ok {
 		return
 	}
 	var pom mavenPOM
 	d := xml.NewDecoder(strings.NewReader(string(data)))
 	d.Strict = false
 	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
-	if d.Decode(&pom) != nil {
+	if !p.parsed(file, d.Decode(&pom)) {
 		return
 	}
 	if pom.Group == "" {

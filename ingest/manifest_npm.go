@@ -12,8 +12,8 @@ import (
 
 // npmPackage reads a package.json: its name and its entry points.
 func (p *Project) npmPackage(file string) {
-	data, skip := p.read(file)
-	if skip != "" {
+	data, ok := p.readManifest(file)
+	if !ok {
 		return
 	}
 	var m struct {
@@ -25,9 +25,17 @@ func (p *Project) npmPackage(file string) {
 		Main    json.RawMessage `json:"main"`
 		Exports json.RawMessage `json:"exports"`
 		Imports map[string]any  `json:"imports"`
+
+		Dependencies, DevDependencies, PeerDependencies, OptionalDependencies map[string]any
 	}
-	if json.Unmarshal(data, &m) != nil {
+	if !p.parsed(file, decodeJSON(data, &m)) {
 		return
+	}
+	for _, names := range []map[string]any{m.Dependencies, m.DevDependencies, m.PeerDependencies,
+		m.OptionalDependencies} {
+		for name := range names {
+			p.addDependency(graph.ManagerNPM, name)
+		}
 	}
 	entries := map[string][]string{}
 	if len(m.Exports) > 0 {
@@ -94,81 +102,14 @@ func exportEntries(out map[string][]string, sub string, v any) {
 	}
 }
 
-// tsConfig reads baseUrl and paths of a tsconfig.json.
-func (p *Project) tsConfig(file string) { p.tsPaths(dirOf(file), file, map[string]bool{}) }
-
-// tsPaths enters what a configuration, or one that it extends, says of the modules below dir; false
-// if they say nothing. Each is asked once: they may extend each other.
-func (p *Project) tsPaths(dir, file string, asked map[string]bool) bool {
-	const most = 50
-	if asked[file] || len(asked) >= most {
-		return false
-	}
-	asked[file] = true
-	data, skip := p.read(file)
-	if skip != "" {
-		return false
-	}
-	var c struct {
-		Extends         any `json:"extends"`
-		CompilerOptions struct {
-			BaseURL string              `json:"baseUrl"`
-			Paths   map[string][]string `json:"paths"`
-		} `json:"compilerOptions"`
-	}
-	if json.Unmarshal(stripJSON(data), &c) != nil {
-		return false
-	}
-	o := c.CompilerOptions
-	base := path.Join(dirOf(file), o.BaseURL)
-	for pattern, targets := range o.Paths {
-		m := lang.PathMap{Dir: dir, Pattern: pattern}
-		for _, t := range targets {
-			m.Targets = append(m.Targets, path.Join(base, t))
-		}
-		p.paths = append(p.paths, m)
-	}
-	if o.BaseURL != "" {
-		p.paths = append(p.paths, lang.PathMap{Dir: dir, Pattern: "*",
-			Targets: []string{path.Join(base, "*")}})
-	}
-	if len(o.Paths) > 0 || o.BaseURL != "" {
-		return true
-	}
-	for _, next := range extended(c.Extends) {
-		if p.tsPaths(dir, path.Join(dirOf(file), next), asked) {
-			return true
-		}
-	}
-	return false
-}
-
-// extended returns the configurations of the tree that a tsconfig.json extends, the last one first.
-func extended(v any) []string {
-	list, ok := v.([]any)
-	if !ok {
-		list = []any{v}
-	}
-	var out []string
-	for _, x := range slices.Backward(list) {
-		if name, ok := x.(string); ok && strings.HasPrefix(name, ".") {
-			if !strings.HasSuffix(name, ".json") {
-				name += ".json"
-			}
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
 // stripJSON removes comments and trailing commas, which tsconfig.json may have.
 func stripJSON(data []byte) []byte {
 	out := make([]byte, 0, len(data))
 	for i := 0; i < len(data); i++ {
 		switch c := data[i]; {
-		case c == '"':
+		case c == '"' || c == '\'':
 			end := i + 1
-			for end < len(data) && data[end] != '"' {
+			for end < len(data) && data[end] != c && data[end] != '\n' {
 				if data[end] == '\\' {
 					end++
 				}

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -16,9 +17,9 @@ import (
 var pythonManifests = []string{"pyproject.toml", "setup.cfg", "setup.py"}
 
 var (
-	tomlSection = regexp.MustCompile(`^\s*\[([^\[\]]+)\]`)
-	nameLine    = regexp.MustCompile(`^\s*name\s*=\s*["']?([A-Za-z0-9][A-Za-z0-9._-]*)["']?`)
-	setupName   = regexp.MustCompile(`\bname\s*=\s*["']([A-Za-z0-9][A-Za-z0-9._-]*)["']`)
+	iniSection = regexp.MustCompile(`^\s*\[([^\[\]]+)\]`)
+	nameLine   = regexp.MustCompile(`^\s*name\s*=\s*["']?([A-Za-z0-9][A-Za-z0-9._-]*)["']?`)
+	setupName  = regexp.MustCompile(`\bname\s*=\s*["']([A-Za-z0-9][A-Za-z0-9._-]*)["']`)
 )
 
 // pythonPackages finds the distributions that the tree declares. A tree without a manifest is the
@@ -48,9 +49,14 @@ func (p *Project) pythonPackages() {
 
 // pythonName reads the name out of a manifest.
 func (p *Project) pythonName(file string) string {
-	data, skip := p.read(file)
-	if skip != "" {
+	data, ok := p.readManifest(file)
+	if !ok {
 		return ""
+	}
+	if path.Base(file) == "pyproject.toml" {
+		doc := p.readTOML(file)
+		names := append(stringsAt(doc, "project", "name"), stringsAt(doc, "tool", "poetry", "name")...)
+		return lang.DistributionName(cmp.Or(names...))
 	}
 	if path.Base(file) == "setup.py" {
 		if m := setupName.FindSubmatch(data); m != nil {
@@ -60,11 +66,11 @@ func (p *Project) pythonName(file string) string {
 	}
 	section := ""
 	for line := range strings.Lines(string(data)) {
-		if m := tomlSection.FindStringSubmatch(line); m != nil {
+		if m := iniSection.FindStringSubmatch(line); m != nil {
 			section = strings.TrimSpace(m[1])
 			continue
 		}
-		if section != "project" && section != "tool.poetry" && section != "metadata" {
+		if section != "metadata" {
 			continue
 		}
 		if m := nameLine.FindStringSubmatch(line); m != nil {

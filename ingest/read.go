@@ -5,11 +5,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
-	"unicode/utf8"
 
 	"github.com/codegraphdb/codegraph/ingest/lang"
 )
@@ -51,36 +51,20 @@ func (p *Project) readBytes(rel string) (data []byte, skip string) {
 func (p *Project) read(rel string) (data []byte, skip string) {
 	data, skip = p.readBytes(rel)
 	if skip == "" {
-		skip = noText(data)
+		data, skip = decode(data)
 	}
 	switch {
 	case skip != "":
 		return nil, skip
-	case !utf8.Valid(data) && !mend(data):
-		return nil, SkipNotUTF8
+	case strings.EqualFold(path.Ext(rel), ".ipynb"):
+		return notebookCode(bytes.TrimPrefix(data, byteOrderMark))
 	case isMinified(rel, data):
 		return nil, SkipMinified
 	}
 	return data, ""
 }
 
-// substitute is ASCII's character for one that could not be read.
-const substitute = 0x1a
-
-// mend replaces stray bytes that are no UTF-8, such as a name in Latin-1 in a comment, and leaves
-// all places where they are. False if there are so many that the text is in another encoding.
-func mend(data []byte) bool {
-	left := len(data) / 200
-	for i := 0; i < len(data) && left >= 0; {
-		r, size := utf8.DecodeRune(data[i:])
-		if r == utf8.RuneError && size == 1 {
-			data[i] = substitute
-			left--
-		}
-		i += size
-	}
-	return left >= 0
-}
+var byteOrderMark = []byte("\ufeff")
 
 // sniff says by its first bytes why a file that no language reads is no text, "" if it is one.
 func (p *Project) sniff(rel string) (skip string) {

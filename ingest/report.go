@@ -44,6 +44,7 @@ type Report struct {
 	StoredLines int64                    // lines of files whose facts the sink took
 	Generated   int                      // parsed files that say they are generated
 	Skipped     map[string]int           // files by reason
+	SkippedCode int                      // those of them that may hold code of the project
 	Partial     []string                 // paths of files with errors of syntax, the first maxListed
 	PartialAll  int                      // how many there are
 	Vertices    int                      // distinct vertices
@@ -259,6 +260,9 @@ func (l *ledger) count(path string, t *memo.Tally) {
 	switch t.Status {
 	case graph.StatusSkipped:
 		r.Skipped[t.Reason]++
+		if hidesCode(path, t.Lang, t.Reason) {
+			r.SkippedCode++
+		}
 		return
 	case graph.StatusPartial:
 		r.PartialAll++

@@ -94,7 +94,8 @@ func newRunner(p *Project, opts Options, sink Sink) *runner {
 		r.opts.Trees = newTrees(r.contents)
 	}
 	base := lang.Base{Repo: opts.Repo, Root: baseOf(filepath.ToSlash(p.Root)), Units: r.units(),
-		Paths: p.paths, Includes: p.includes, Defines: p.defines, DropReceivers: opts.DropReceivers}
+		Paths: p.paths, Includes: p.includes, Defines: p.defines, DropReceivers: opts.DropReceivers,
+		Dependencies: p.dependencies, ImportRoots: p.importRoots}
 	r.analyzers = analyzers(base)
 	if opts.Remember && len(p.indexes.documents) == 0 {
 		r.track = newTracker(r, base)
@@ -125,6 +126,7 @@ func (r *runner) units() []lang.Unit {
 			u.Package = own + "/" + u.Name
 		}
 	}
+	separateNamesakes(units, own)
 	return units
 }
 
@@ -235,11 +237,14 @@ func (r *runner) scanFile(ctx context.Context, p *lang.Parser, i int) error {
 	f, s := &r.project.Files[i], &r.states[i]
 	s.skip = f.Skip
 	if f.plain() || s.skip == SkipLanguage {
-		if skip := r.project.sniff(f.Path); skip != "" {
+		if skip := r.project.sniff(f.Path); skip != "" && !readAnyway(f.Path, skip) {
 			s.skip = skip
 		}
 	}
 	if s.skip != "" || f.plain() {
+		if f.broken {
+			s.partial = "manifest does not parse"
+		}
 		s.hash = hashOf([]byte(s.skip + "\x00" + strconv.FormatInt(f.Size, 10)))
 		err := r.keepForIndex(i)
 		r.ledger.step(s.lines)
@@ -261,7 +266,7 @@ func (r *runner) scanFile(ctx context.Context, p *lang.Parser, i int) error {
 	case err != nil:
 		s.skip = r.reason(i, err)
 	default:
-		s.partial = partial(res, data)
+		s.partial = partial(res, f.Path)
 	}
 	r.ledger.step(s.lines)
 	if s.skip != "" {
@@ -280,14 +285,14 @@ func stateOf(path string, data []byte) fileState {
 }
 
 // partial says what of a file is not understood.
-func partial(res lang.Result, data []byte) string {
+func partial(res lang.Result, path string) string {
 	switch {
 	case res.TooDeep:
 		return "nested too deeply"
 	case res.ErrorLine > 0:
 		return fmt.Sprintf("syntax error in line %d", res.ErrorLine)
-	case bytes.IndexByte(data, substitute) >= 0:
-		return "some bytes are no text in UTF-8"
+	case lang.IsComponent(path):
+		return "calls in the template are not read"
 	}
 	return ""
 }

@@ -43,7 +43,7 @@ func TestSkipped(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]string{"ok.go": "ok", "binary.go": "skipped binary",
-		"data.bin": "skipped binary", "latin.go": "skipped not UTF-8", "big.go": "skipped too large",
+		"data.bin": "skipped binary", "latin.go": "ok", "big.go": "skipped too large",
 		"vendor/v/v.go":       "skipped vendored",
 		"node_modules/m/i.js": "skipped vendored", "main.dart": "skipped language not supported",
 		"note.md": "ok", "empty.go": "ok", "broken.go": "partial syntax error in line 2",

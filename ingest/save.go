@@ -32,7 +32,7 @@ func (t *tracker) memory(ctx context.Context, r *runner) *Memory {
 	m := &Memory{key: t.key, files: t.all()}
 	if r.opts.Live {
 		m.live = &live{run: r, parser: lang.NewParser(r.opts.FileTime), shared: map[uint64]int{},
-			begun: map[int][16]byte{}}
+			begun: map[int][16]byte{}, totals: memo.Totals{Counts: hidesCode}}
 		m.live.parser.Recent = lang.NewRecent(recentTexts)
 		r.said = &said{}
 		m.live.begin(ctx)
@@ -236,7 +236,7 @@ func (m *Memory) edited(ctx context.Context, path string, of int) (*edit, error)
 		return res, err
 	})
 	if err == nil {
-		r.states[i].kept, r.states[i].partial = true, partial(e.fresh.Result, data)
+		r.states[i].kept, r.states[i].partial = true, partial(e.fresh.Result, path)
 		e.next = m.remember(e)
 	}
 	if err != nil || !m.quiet(m.files[at], e.next, of) {

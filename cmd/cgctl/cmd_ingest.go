@@ -117,7 +117,7 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 	return a.printSummary(&ingestSummary{Repo: job.name, Revision: project.Revision,
 		Timestamp: fmt.Sprint(uint64(done.at)), Files: stats.Files, Lines: stats.Lines,
 		Vertices: stats.Vertices, Edges: stats.Edges, Unresolved: stats.Unresolved,
-		SkippedFiles: stats.SkippedFiles, Skipped: report.Skipped, PartialFiles: stats.PartialFiles,
+		SkippedFiles: allSkipped(report), Skipped: report.Skipped, PartialFiles: stats.PartialFiles,
 		Generated: report.Generated, RowsWritten: im.Written().Rows.Load(),
 		BytesWritten: im.Written().Bytes.Load(), Foreign: packageNames(im.Foreign()),
 		Defects: len(report.Defects), Touched: len(report.Touched),
@@ -149,13 +149,17 @@ func (a *app) tellTrouble(r *ingest.Report) {
 }
 
 func ingestStats(r *ingest.Report) *ingestv1.Stats {
-	s := &ingestv1.Stats{Files: uint64(r.Files), PartialFiles: uint64(r.PartialAll),
+	return &ingestv1.Stats{Files: uint64(r.Files), PartialFiles: uint64(r.PartialAll),
 		Lines: uint64(r.StoredLines), Vertices: uint64(r.Vertices), Edges: uint64(r.EdgeCount()),
-		Unresolved: uint64(r.Unresolved)}
+		Unresolved: uint64(r.Unresolved), SkippedFiles: uint64(r.SkippedCode)}
+}
+
+// allSkipped counts the skipped files, with or without code.
+func allSkipped(r *ingest.Report) (total uint64) {
 	for _, n := range r.Skipped {
-		s.SkippedFiles += uint64(n)
+		total += uint64(n)
 	}
-	return s
+	return total
 }
 
 func packageNames(packages []codegraph.Package) []string {

@@ -68,7 +68,9 @@ func (r *resolver) bases(c int, sc lang.Scope) {
 				r.out.Edge(sc, edge, p.Class.Symbol, r.found(p.Class.Module), b.At.Node)
 			case p.Kind == infer.KindOutsideOf && p.From != tables.LibModule && p.Name != "":
 				key := tables.ForeignKey(p.From, p.Name, graph.TypeDesc)
-				r.out.Edge(sc, edge, r.out.Foreign(key), lang.ByImport, b.At.Node)
+				if ev, ok := r.a.Evidence(p.From); ok {
+					r.out.Edge(sc, edge, r.out.Foreign(key), ev, b.At.Node)
+				}
 			}
 		}
 	}

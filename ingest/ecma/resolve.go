@@ -41,7 +41,9 @@ func (r *resolver) moduleVertex() {
 	r.out.Vertex(lang.Definition{Sym: r.m.Symbol, Kind: graph.Module, Name: path.Base(r.m.Path),
 		Node: lang.Root, Flags: flags})
 	for _, spec := range r.m.Imports {
-		if to := r.m.Linked[spec]; to.Symbol != nil && to.Module != r.m {
+		if to := r.m.Linked[spec]; to.Module == nil && to.Symbol != nil {
+			r.outsideEdge(graph.Imports, spec, to.Symbol.Key, 0)
+		} else if to.Symbol != nil && to.Module != r.m {
 			r.out.Edge(r.from, graph.Imports, to.Symbol, lang.ByImport, 0)
 		}
 	}

@@ -143,6 +143,7 @@ func (r *resolver) call(i int) {
 	}
 	if args != 0 {
 		r.children(args)
+		r.wrapped(fn, t.First(args))
 	}
 }
 
@@ -250,6 +251,9 @@ func (r *resolver) localCall(v infer.Value, at int) {
 
 // outsideCall reports a call of something of a module outside of the tree.
 func (r *resolver) outsideCall(v infer.Value, at int) {
+	if r.unknownModule(v, at) {
+		return
+	}
 	name, ev := v.Type.Name, lang.ByImport
 	if name == "" {
 		name, ev = "default", lang.ByGuess
@@ -262,7 +266,7 @@ func (r *resolver) outsideCall(v infer.Value, at int) {
 func (r *resolver) memberCall(v infer.Value, at int) {
 	name := v.Type.Name
 	owner := name[:max(infer.LastDot(name), 0)]
-	if !tables.StartsUpper(owner[infer.LastDot(owner)+1:]) {
+	if !tables.StartsUpper(owner[infer.LastDot(owner)+1:]) || !r.a.External(v.Type.From) {
 		r.out.Unresolved(r.from, v.Label, lang.NoEvidence, at)
 		return
 	}
@@ -307,6 +311,7 @@ func (r *resolver) made(v infer.Value, at int) {
 			r.out.Edge(r.from, graph.Calls, m.Symbol, ev, at)
 		}
 	case k != nil: // of a function
+	case v.Ref == infer.RefOutside && r.unknownModule(v, at):
 	case v.Ref == infer.RefOutside:
 		name := v.Type.Name
 		if name == "" {
@@ -473,8 +478,7 @@ func (r *resolver) useType(at int) {
 			r.out.Edge(r.from, r.types, sym, r.found(th.Decl.Module), at)
 		}
 	case th.From != "" && th.From != tables.LibModule && th.Name != "":
-		r.out.Edge(r.from, r.types, r.out.Foreign(tables.ForeignKey(th.From, th.Name, graph.TypeDesc)),
-			lang.ByImport, at)
+		r.outsideEdge(r.types, th.From, tables.ForeignKey(th.From, th.Name, graph.TypeDesc), at)
 	}
 }
 
@@ -494,6 +498,7 @@ func (r *resolver) jsx(i int) {
 		switch {
 		case c == n && (t.Kind(n) == lang.KMemberExpression || tables.StartsUpper(string(t.Bytes(n)))):
 			r.walk(n)
+			r.rendered(n)
 		case c != n:
 			r.children(c)
 		}

@@ -113,9 +113,17 @@ func (r *goResolver) reportCall(v value, at int) {
 			r.out.Unresolved(r.from, "C."+v.name, lang.NoEvidence, at)
 			return
 		}
+		if !isExternal(r.f.pkg.unit, v.imp.path) {
+			r.out.Unresolved(r.from, v.name, lang.NoEvidence, at)
+			return
+		}
 		r.out.Edge(r.from, graph.Calls, r.foreign(outside{v.imp.path, "", v.name, graph.MethodDesc}),
 			lang.ByImport, at)
 	case mMember:
+		if !isExternal(r.f.pkg.unit, v.recv.pkg) {
+			r.out.Unresolved(r.from, v.name, lang.NoEvidence, at)
+			return
+		}
 		ev := lang.ByGuess // the method may be promoted to that type from another one
 		if v.recv.pkg == "builtin" {
 			ev = lang.ByType

@@ -1,6 +1,8 @@
 package java
 
 import (
+	"strings"
+
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/lang"
 )
@@ -115,12 +117,18 @@ func (r *resolver) unresolved(bare bool, of *typ, name int) {
 	}
 	text := r.t.Text(name)
 	c := r.outsider(bare, of, text)
-	if c == nil {
+	if c == nil || r.a.ownPackage(c) {
 		r.out.Unresolved(r.from, text, lang.NoEvidence, name)
 		return
 	}
 	m := method{name: text}
 	r.out.Edge(r.from, graph.Calls, r.out.Foreign(m.key(c.sym.Key)), lang.ByGuess, name)
+}
+
+// ownPackage reports whether a missing class is in a package of the tree. The build generates it or
+// its file was not read, so it is no dependency.
+func (a *analyzer) ownPackage(c *class) bool {
+	return len(a.packages[front(strings.ReplaceAll(c.lazy.name, "/", "."))]) > 0
 }
 
 // outsider returns the only class from outside of the tree that a method not found elsewhere can be
@@ -166,7 +174,9 @@ func (r *resolver) missingAbove(c *class) (out []*class) {
 
 // called reports the call of a method.
 func (r *resolver) called(c *candidate, sure bool, at int) {
-	if sym := r.symbol(c.m); sym != nil {
+	if c.m.generated && r.out != nil {
+		r.generatedCall(c.m, at)
+	} else if sym := r.symbol(c.m); sym != nil {
 		r.out.Edge(r.from, graph.Calls, sym, evidence(sure), at)
 	}
 }

@@ -24,6 +24,14 @@ func (a *analyzer) Resolve(ctx context.Context, p *lang.Parser, f *lang.File,
 	out.Owner.Home = s.sym.ID.Slot()
 	r := &resolver{names: names{a: a, f: s}, t: t, out: out, from: out.FileScope()}
 	r.packageVertex()
+	if compact(t) {
+		c := s.classes[0]
+		r.from = out.Vertex(lang.Definition{Sym: c.sym, Kind: c.kind, Name: c.name, Node: lang.Root,
+			Flags: r.flags(c.mods)})
+		out.Contains(c.sym, s.sym, out.Self)
+		r.visit(lang.Root, c)
+		return nil
+	}
 	var comments lang.Comments
 	next := 0
 	for c := range t.Kids(lang.Root) {
@@ -224,7 +232,7 @@ func (r *resolver) members(body int, c *class) {
 		case lang.KComment:
 			comments.Add(t, x)
 			continue
-		case lang.KFieldDeclaration, lang.KConstantDeclaration:
+		case lang.KFieldDeclaration, lang.KConstantDeclaration, lang.KLocalVariableDeclaration:
 			r.fields(x, c, comments.Before(t, x))
 		case lang.KEnumConstant:
 			r.constant(x, c, comments.Before(t, x))

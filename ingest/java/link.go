@@ -353,7 +353,8 @@ func (a *analyzer) linkMethod(m *method, n *names) {
 	}
 	m.result, m.args, m.specs = m.args[len(m.args)-1], m.args[:len(m.args)-1], nil
 	n.stack = n.stack[:top]
-	if m.class.sym != nil && (!m.has(isImplicit) || m.name != constructor && !m.has(isStatic)) {
+	if m.class.sym != nil && !m.generated &&
+		(!m.has(isImplicit) || m.name != constructor && !m.has(isStatic)) {
 		m.sym = lang.NewSymbol(m.key(m.class.sym.Key))
 	}
 }

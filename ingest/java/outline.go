@@ -120,7 +120,8 @@ func (a *analyzer) Linked(i int, _ func(string) bool) lang.Linked {
 func (a *analyzer) lead(f *file, imp *imported) string {
 	switch all := a.packages[imp.name]; {
 	case imp.class != nil:
-		return imp.class.sym.Key + strconv.FormatBool(imp.class.missing)
+		return imp.class.sym.Key + strconv.FormatBool(imp.class.missing) +
+			strconv.FormatBool(imp.class.missing && a.ownPackage(imp.class))
 	case len(all) > 0:
 		return nearest(all, f, func(f *file) *file { return f }).sym.Key
 	}

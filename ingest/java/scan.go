@@ -50,7 +50,7 @@ func (a *analyzer) Scan(ctx context.Context, p *lang.Parser, f *lang.File) (lang
 		return lang.Result{}, err
 	}
 	s := &file{path: f.Path, test: isTest(f.Path), unit: a.base.UnitOf(graph.ManagerMaven, f.Dir())}
-	r := reader{t: t, f: s}
+	r, implicit := reader{t: t, f: s}, compact(t)
 	for c := range t.Kids(lang.Root) {
 		switch t.Kind(c) {
 		case lang.KPackageDeclaration:
@@ -58,10 +58,13 @@ func (a *analyzer) Scan(ctx context.Context, p *lang.Parser, f *lang.File) (lang
 		case lang.KImportDeclaration:
 			s.imports = append(s.imports, readImport(t, c))
 		default:
-			if declares(t.Kind(c)) {
+			if declares(t.Kind(c)) && !implicit {
 				s.classes = append(s.classes, r.class(c, nil))
 			}
 		}
+	}
+	if implicit {
+		s.classes = []*class{r.implicitClass()}
 	}
 	a.mu.Lock()
 	a.files[f.Index] = s
@@ -135,6 +138,21 @@ func (r reader) class(i int, outer *class) *class {
 	if t.Kind(i) == lang.KRecordDeclaration {
 		r.completeRecord(c)
 	}
+	r.lombok(i, c)
+	r.springData(c)
+	c.number()
+	return c
+}
+
+// compact reports whether a file has methods outside any class, as Java 25 allows.
+func compact(t *lang.Tree) bool {
+	return t.ChildOf(lang.Root, lang.KMethodDeclaration) != 0 && t.Errors() == 0
+}
+
+// implicitClass reads a compact file as the body of a class that is named after the file.
+func (r reader) implicitClass() *class {
+	c := newClass(strings.TrimSuffix(path.Base(r.f.path), ".java"), nil, r.f)
+	r.members(lang.Root, c)
 	c.number()
 	return c
 }
@@ -211,7 +229,7 @@ func (r reader) members(body int, c *class) {
 	t := r.t
 	for x := range t.Kids(body) {
 		switch k := t.Kind(x); k {
-		case lang.KFieldDeclaration, lang.KConstantDeclaration:
+		case lang.KFieldDeclaration, lang.KConstantDeclaration, lang.KLocalVariableDeclaration:
 			r.fields(x, c)
 		case lang.KEnumConstant:
 			n := t.Child(x, lang.FName)

@@ -149,6 +149,8 @@ type method struct {
 	args    []*typ
 	result  *typ
 	sym     *lang.Symbol
+
+	generated bool // by a framework; it has no symbol
 }
 
 func (m *method) has(flag mods) bool { return m.mods&flag != 0 }

@@ -48,6 +48,9 @@ type Base struct {
 	Paths    []PathMap
 	Includes []string // directories that compile commands search for headers
 	Defines  []string // macros that most of them define: NAME or NAME=VALUE
+	// Dependencies are the names of the packages that manifests require, sorted, by manager.
+	Dependencies map[string][]string
+	ImportRoots  []ImportRoot
 	// DropReceivers plants a mistake: the type of what a method is called on is forgotten.
 	DropReceivers bool
 }
@@ -57,6 +60,12 @@ type PathMap struct {
 	Dir     string   // where it holds
 	Pattern string   // with at most one *
 	Targets []string // relative to the root
+}
+
+// ImportRoot is a directory in which Python's absolute imports are searched.
+type ImportRoot struct {
+	Dir  string // it applies to the files below this directory
+	Root string
 }
 
 // Result says how a file parsed.
@@ -79,9 +88,10 @@ type Analyzer interface {
 // languages lists the languages by file extension.
 var languages = map[string]string{
 	".go": "go",
-	".py": "python", ".pyi": "python",
+	".py": "python", ".pyi": "python", ".pyw": "python", ".ipynb": "python",
 	".js": "javascript", ".mjs": "javascript", ".cjs": "javascript", ".jsx": "javascript",
 	".ts": "typescript", ".mts": "typescript", ".cts": "typescript",
+	".vue": "typescript", ".svelte": "typescript",
 	".tsx": "tsx", ".java": "java",
 	".c": "c", ".h": "c",
 	".cc": "cpp", ".cpp": "cpp", ".cxx": "cpp", ".c++": "cpp", ".hh": "cpp", ".hpp": "cpp",

@@ -86,10 +86,17 @@ func (p *Parser) Close() {
 
 // Parse returns the flat tree of src. It lives until the next parse.
 func (p *Parser) Parse(ctx context.Context, g Grammar, src []byte) (*Tree, error) {
+	var t *Tree
+	var err error
 	if p.Recent != nil {
-		return p.Recent.parse(ctx, p, g, src)
+		t, err = p.Recent.parse(ctx, p, g, src)
+	} else {
+		t, err = p.parseWhole(ctx, g, src)
 	}
-	return p.parseWhole(ctx, g, src)
+	if err != nil || !t.hasError || len(respellings[g]) == 0 {
+		return t, err
+	}
+	return p.parseRespelled(ctx, g, t)
 }
 
 // parseWhole returns the tree of all of src, which Trees may have.

@@ -6,6 +6,9 @@ import "github.com/codegraphdb/codegraph/graph"
 type Totals struct {
 	Files, Skipped, Partial, Lines, Edges, Unresolved int
 
+	// Counts selects the skipped files that Skipped counts; nil selects all.
+	Counts func(path, language, reason string) bool
+
 	vertices map[graph.VertexID]int // files that describe each
 }
 
@@ -33,7 +36,9 @@ func (t *Totals) Count(f *File, sign int) {
 	t.Files += sign
 	switch {
 	case y.Status == graph.StatusSkipped:
-		t.Skipped += sign
+		if t.Counts == nil || t.Counts(f.Path, y.Lang, y.Reason) {
+			t.Skipped += sign
+		}
 		return
 	case y.Status == graph.StatusPartial:
 		t.Partial += sign

@@ -93,12 +93,19 @@ func (a *analyzer) nameModule(m *module) {
 	if m.name == "" {
 		m.name = moduleName(path.Base(a.base.Root))
 	}
-	if a.byName[m.name] == nil {
-		a.byName[m.name] = m
+	m.unit = u.Dir
+	a.findRoots(m)
+	ext := path.Ext(m.path)
+	importable := ext == ".py" || ext == ".pyi"
+	if importable {
+		a.byName[m.name] = append(a.byName[m.name], m)
+		a.nameDirs(m)
+	} else if a.below([]string{""}, strings.TrimSuffix(m.path, ext)) != nil {
+		m.name += "-" + cmp.Or(strings.TrimPrefix(ext, "."), "script") // a module has the plain name
 	}
 	m.sym = lang.NewSymbol(graph.Symbol{Manager: graph.ManagerPython, Package: u.Package,
 		Descriptors: []graph.Descriptor{{Kind: graph.NamespaceDesc, Name: m.name}}}.String())
-	if chain := a.chainName(m); chain != m.name {
+	if chain := a.chainName(m); chain != m.name && importable {
 		if _, twice := a.byChain[chain]; twice {
 			a.byChain[chain] = nil
 		} else {
@@ -231,19 +238,7 @@ func (a *analyzer) find(from *module, ref importRef) (m *module, full string) {
 		if ref.module != "" {
 			full = strings.TrimPrefix(full+"."+ref.module, ".")
 		}
-		return a.byName[full], full
+		return a.lookup(from, full), full
 	}
-	if m = a.byName[full]; m != nil {
-		return m, full
-	}
-	if m = a.byChain[full]; m != nil {
-		return m, full
-	}
-	for _, file := range []string{".py", "/__init__.py"} { // a script beside it
-		near := path.Join(dirOf(from.path), strings.ReplaceAll(full, ".", "/")+file)
-		if m = a.byFile[near]; m != nil && !a.std[full] {
-			return m, full
-		}
-	}
-	return nil, full
+	return a.findAbsolute(from, full), full
 }

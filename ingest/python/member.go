@@ -74,7 +74,7 @@ func (v *evaluator) global(m *module, name string) value {
 		}
 	}
 	if m.isPackage { // importing a module makes it a name of its package
-		if sub := v.a.byName[m.name+"."+name]; sub != nil {
+		if sub := v.a.lookup(m, m.name+"."+name); sub != nil {
 			return moduleValue(sub)
 		}
 	}
@@ -117,7 +117,7 @@ func (v *evaluator) reference(from *module, ref importRef) value {
 		if m != nil {
 			return moduleValue(m)
 		}
-		return foreign(full)
+		return foreign(v.a.namespace(from, full))
 	}
 	if m != nil && (m != from || !from.isPackage || ref.module != "") {
 		if x := v.global(m, ref.name); x.ref != rNone {
@@ -227,7 +227,10 @@ func (v *evaluator) memberOf(s *shape, name string) value {
 	case sVariableClass:
 		return v.member(v.classesOf(v.bounds(s.args[0])), name)
 	case sForeign:
-		if m := v.a.byName[s.path+"."+name]; m != nil { // a namespace package of the tree
+		if s.on != nil { // an attribute of an object from outside can hold anything
+			return value{name: name, t: opaque}
+		}
+		if m := v.a.lookup(nil, s.path+"."+name); m != nil { // a namespace package of the tree
 			return moduleValue(m)
 		}
 		return foreign(s.path + "." + name)
@@ -256,7 +259,7 @@ func (v *evaluator) moduleMember(m *module, name string) value {
 		}
 		return x
 	}
-	sub := v.a.byName[m.name+"."+name]
+	sub := v.a.lookup(m, m.name+"."+name)
 	if sub == nil {
 		sub = v.a.byChain[v.a.chainName(m)+"."+name]
 	}
@@ -315,6 +318,11 @@ func (v *evaluator) classMember(s *shape, name string) value {
 		case "__new__": // that of object, or of a class outside
 			return value{name: name, t: types{{kind: sForeign, path: builtinModule + ".object.__new__"}}}
 		}
+		if name == "objects" {
+			if t := v.manager(s.class); t != nil {
+				return value{name: name, t: t}
+			}
+		}
 		if t, ok := v.send(s, "__getattr__"); ok && s.kind != sClass {
 			return value{name: name, t: t}
 		}
@@ -361,6 +369,9 @@ func (v *evaluator) fieldType(m *member, s *shape) types {
 		if held, ok := v.send(t[0], "__get__"); ok {
 			return held
 		}
+	}
+	if v.mayBeDescriptor(m, t) {
+		return opaque
 	}
 	return v.replace(t, v.callee(s))
 }

@@ -2,6 +2,7 @@ package python
 
 import (
 	"path"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -29,7 +30,8 @@ func (a *analyzer) Linked(i int, _ func(string) bool) lang.Linked {
 		public map[string]bool
 	}{m.stars, m.public})
 	top.Name, top.Names = lastPart(m.name), m.importedAs(a.base.Root)
-	out := lang.Linked{Place: xxhash.Sum64String(m.sym.Key + "\x00" + a.chainName(m)),
+	out := lang.Linked{Place: xxhash.Sum64String(strings.Join(slices.Concat(
+		[]string{m.sym.Key, a.chainName(m)}, m.impliedRoots), "\x00")),
 		Parts: []lang.Part{top}}
 	for _, x := range m.inOrder {
 		if !anonymous(x) {

@@ -47,7 +47,9 @@ func (r *reporter) flush() {
 		case used:
 			r.use(b, x.at)
 		case called:
-			r.call(b, x.at)
+			if b.ref != rNone || !r.dispatch(x.e, x.at) {
+				r.call(b, x.at)
+			}
 		case typed:
 			r.useType(b, x.at)
 		case derived:
@@ -73,7 +75,7 @@ func (r *reporter) useType(b value, at int) {
 	case b.ref == rClass, b.ref == rVar && b.object != nil:
 		r.out.Edge(r.from, graph.UsesType, b.sym, b.ev, at)
 	case b.ref == rForeign && looksLikeClass(b.path):
-		r.out.Edge(r.from, graph.UsesType, r.foreignClass(b.path), lang.ByImport, at)
+		r.out.Edge(r.from, graph.UsesType, r.foreignClass(b.path), r.a.importEvidence(b.path), at)
 	}
 }
 
@@ -86,7 +88,7 @@ func (r *reporter) extend(b value, at int) {
 		r.use(b, at)
 		r.out.Edge(r.from, graph.Extends, b.t[0].class.sym, lang.ByType, 0)
 	case b.ref == rForeign && !plainBases[lastPart(b.path)]:
-		r.out.Edge(r.from, graph.Extends, r.foreignClass(b.path), lang.ByImport, at)
+		r.out.Edge(r.from, graph.Extends, r.foreignClass(b.path), r.a.importEvidence(b.path), at)
 	default:
 		r.use(b, at)
 	}
@@ -107,6 +109,10 @@ func (r *reporter) call(b value, at int) {
 	case rForeign:
 		r.foreignCall(b, at)
 	case rForeignMember:
+		if !r.a.external(b.path) {
+			r.out.Unresolved(r.from, b.name, lang.NoEvidence, at)
+			return
+		}
 		r.out.Edge(r.from, graph.Calls, r.foreignSymbol(b.path, true, b.name, graph.MethodDesc),
 			memberEvidence(b.path), at)
 	case rNone:
@@ -185,8 +191,8 @@ func memberEvidence(class string) lang.Evidence {
 // foreignCall reports a call of something outside of the tree, by its path.
 func (r *reporter) foreignCall(b value, at int) {
 	dot := strings.LastIndexByte(b.path, '.')
-	if dot < 0 {
-		r.out.Unresolved(r.from, b.path, lang.NoEvidence, at)
+	if dot < 0 || !r.a.external(b.path) || !r.a.standard(b.path) && throughValue(b.path[:dot]) {
+		r.out.Unresolved(r.from, lastPart(b.path), lang.NoEvidence, at)
 		return
 	}
 	owner, name := b.path[:dot], b.path[dot+1:]
@@ -204,6 +210,41 @@ func (r *reporter) foreignCall(b value, at int) {
 		ev = lang.ByGuess
 	}
 	r.out.Edge(r.from, graph.Calls, r.foreignSymbol(owner, inClass, name, graph.MethodDesc), ev, at)
+}
+
+// throughValue reports whether a dotted owner is a constant or an attribute of a class, such as
+// settings.BACKEND or User.objects. Its type is unknown.
+func throughValue(owner string) bool {
+	parts := strings.Split(owner, ".")
+	for i, part := range parts[1:] { // packages such as PIL are capitalized
+		last := i == len(parts)-2
+		if part != "" && part[0] >= 'A' && part[0] <= 'Z' && !(last && looksLikeClass(part)) {
+			return true
+		}
+	}
+	return false
+}
+
+// importEvidence is the evidence that a name is outside the tree: a guess, unless it is of the
+// standard library or a dependency.
+func (a *analyzer) importEvidence(name string) lang.Evidence {
+	if a.external(name) {
+		return lang.ByImport
+	}
+	return lang.ByGuess
+}
+
+// dispatch reports task.delay() and the like as a call of the task.
+func (r *reporter) dispatch(e *expr, at int) bool {
+	if e.op != opMember || !taskDispatchers[e.name] {
+		return false
+	}
+	task := r.v.bind(e.x)
+	if task.ref != rFunc || task.fn.how != plainMethod || len(task.t) != 1 || task.t[0].kind != sFunc {
+		return false
+	}
+	r.out.Edge(r.from, graph.Calls, task.sym, lang.ByDynamic, at)
+	return true
 }
 
 // foreignClass returns the symbol of a class outside of the tree.
@@ -256,7 +297,8 @@ func (r *reporter) imports(t *lang.Tree, i int) {
 		m, full := r.a.find(r.m, imp.ref)
 		if m == nil {
 			if imp.ref.level == 0 && full != "" {
-				r.out.Edge(from, graph.Imports, r.foreignSymbol(full, false, "", 0), lang.ByImport, imp.node)
+				r.out.Edge(from, graph.Imports, r.foreignSymbol(full, false, "", 0),
+					r.a.importEvidence(full), imp.node)
 			}
 		} else if m != r.m {
 			r.out.Edge(from, graph.Imports, m.sym, lang.ByImport, imp.node)

@@ -240,6 +240,9 @@ var (
 
 // foreignResult returns what a call of something outside of the tree gives.
 func (v *evaluator) foreignResult(s *shape, args []*expr) types {
+	if t := v.frameworkResult(s, args); t != nil {
+		return t
+	}
 	name := lastPart(s.path)
 	if s.on != nil {
 		t := v.containerResult(s.on, name)

@@ -58,7 +58,7 @@ func (a *analyzer) takeStubs(files []*module) {
 		if path.Ext(stub.path) != ".pyi" {
 			continue
 		}
-		if m := a.byName[stub.name]; m != nil && m != stub && path.Ext(m.path) == ".py" {
+		if m := a.lookup(stub, stub.name); m != nil && m != stub && path.Ext(m.path) == ".py" {
 			m.takeStub(stub)
 		}
 	}

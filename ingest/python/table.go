@@ -2,6 +2,7 @@ package python
 
 import (
 	_ "embed"
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -29,18 +30,29 @@ type analyzer struct {
 	mu      sync.Mutex // guards modules while scanning
 	modules map[int]*module
 
-	byName  map[string]*module // by canonical name
-	byChain map[string]*module // by the name that the chain of __init__ files gives; nil: ambiguous
+	byName  map[string][]*module // by canonical name; projects may share one
+	byChain map[string]*module   // by the name that the chain of __init__ files gives; nil: ambiguous
 	byFile  map[string]*module
+
+	provided map[string]bool     // top-level modules of the dependencies
+	roots    map[string][]string // import roots, by the directory that declares them
+	dirNames map[string]string   // canonical names of directories
 
 	named map[unsafe.Pointer]lang.Named // what has a part in an outline
 }
 
 // New returns the analyzer for Python.
 func New(base lang.Base) lang.Analyzer {
-	return &analyzer{base: base, std: wordSet(stdNames), builtins: wordSet(builtinNames),
-		modules: map[int]*module{}, byName: map[string]*module{}, byChain: map[string]*module{},
-		byFile: map[string]*module{}}
+	a := &analyzer{base: base, std: wordSet(stdNames), builtins: wordSet(builtinNames),
+		modules: map[int]*module{}, byName: map[string][]*module{}, byChain: map[string]*module{},
+		byFile: map[string]*module{}, provided: providedModules(base.Dependencies),
+		roots: map[string][]string{}, dirNames: map[string]string{}}
+	for _, r := range base.ImportRoots {
+		if !slices.Contains(a.roots[r.Dir], r.Root) {
+			a.roots[r.Dir] = append(a.roots[r.Dir], r.Root)
+		}
+	}
+	return a
 }
 
 // module is what one file defines.
@@ -53,6 +65,9 @@ type module struct {
 	scope     map[string]*object
 	stars     []importRef     // from m import *
 	public    map[string]bool // __all__, nil if it is not a plain list
+
+	unit                        string   // directory of its project
+	declaredRoots, impliedRoots []string // see findRoots; each is empty or ends in a slash
 
 	functions map[uint32]*function // by the place of the definition, also those inside of others
 	classes   map[uint32]*class

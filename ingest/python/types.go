@@ -343,7 +343,8 @@ func (v *evaluator) genericOf(e *expr) types {
 	}
 	last := e.args[len(e.args)-1]
 	switch lastPart(s.path) {
-	case "Optional", "Final", "ClassVar", "Annotated", "Required", "NotRequired", "ReadOnly":
+	case "Optional", "Final", "ClassVar", "Annotated", "Required", "NotRequired", "ReadOnly",
+		"Mapped":
 		return v.asType(e.args[0])
 	case "Union":
 		var out types

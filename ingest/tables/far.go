@@ -1,6 +1,7 @@
 package tables
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -66,6 +67,10 @@ func (w *walker) callFar(v value) typ {
 	if w.out == nil {
 		return typ{}
 	}
+	if !w.external(v.ent) {
+		w.out.Unresolved(w.from, v.ent.lastName(), lang.NoEvidence, v.at)
+		return typ{}
+	}
 	ev := lang.ByImport
 	if !v.named && v.on.ent != nil { // a method of a value may be inherited
 		ev = lang.ByGuess
@@ -97,4 +102,21 @@ func (w *walker) farRoom(u *use) *lang.Symbol {
 	x, rooms := w.outside(u.to)
 	x.Path = x.Path[:rooms]
 	return w.out.Foreign(x.Key(w.manager, rooms, graph.NamespaceDesc))
+}
+
+// ManagerCargo is the package manager of Rust.
+const ManagerCargo = "cargo"
+
+// builtinCrates come with the compiler.
+var builtinCrates = lang.WordSet(`std proc_macro test`)
+
+// external reports whether a path may be booked to a package outside the tree. Only in Rust do the
+// manifests tell which names the dependencies provide.
+func (w *walker) external(e *entity) bool {
+	if w.manager != ManagerCargo {
+		return true
+	}
+	x, _ := w.outside(e)
+	_, required := slices.BinarySearch(w.base.Dependencies[ManagerCargo], x.Package)
+	return required || builtinCrates[x.Package]
 }

@@ -16,7 +16,7 @@ import (
 
 var _ = add(&language{
 	name: "rust", files: ".rs", grade: Resolved,
-	grammar: rust.GetLanguage, manager: "cargo", manifest: packages.Cargo,
+	grammar: rust.GetLanguage, manager: ManagerCargo,
 	tests: "/tests/ /benches/", marks: "test bench rstest proptest",
 	home: packages.Crate, far: packages.ForeignCrate, imports: rustUses,
 	rules: rules{separator: "::", reexports: true, makes: true, selfType: "Self",

@@ -10,7 +10,8 @@ import (
 )
 
 // extensions are tried in this order where a specifier has none.
-var extensions = []string{".ts", ".tsx", ".d.ts", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"}
+var extensions = []string{".ts", ".tsx", ".d.ts", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs",
+	".vue"}
 
 // sources are the extensions of what a script's extension may be compiled from.
 var sources = map[string][]string{
@@ -36,7 +37,7 @@ func (a *Tables) resolveModule(m *Module, spec string) Target {
 			return Target{Module: to, Symbol: to.Symbol}
 		}
 	}
-	if to := a.workspace(spec); to != nil {
+	if to := a.workspace(dir, spec); to != nil {
 		return Target{Module: to, Symbol: to.Symbol}
 	}
 	sym := lang.NewSymbol(ForeignKey(spec, "", graph.TermDesc))
@@ -89,13 +90,8 @@ func (a *Tables) tryPattern(p *lang.PathMap, spec string) *Module {
 }
 
 // workspace finds a module of another package of the tree by the package's name.
-func (a *Tables) workspace(spec string) *Module {
-	for i := range a.Base.Units {
-		u := &a.Base.Units[i]
-		if u.Manager != graph.ManagerNPM || u.Name == "" ||
-			spec != u.Name && !strings.HasPrefix(spec, u.Name+"/") {
-			continue
-		}
+func (a *Tables) workspace(dir, spec string) *Module {
+	for _, u := range a.packagesNamed(dir, spec) {
 		sub := "." + strings.TrimPrefix(spec, u.Name)
 		for _, e := range entriesOf(u, sub) {
 			if m := a.trySource(path.Join(u.Dir, e)); m != nil {

@@ -22,6 +22,11 @@ func grammarOf(language string) lang.Grammar {
 // with errors is parsed again with semicolons there, and the better tree is taken.
 func Parse(ctx context.Context, p *lang.Parser, f *lang.File) (*lang.Tree, error) {
 	g := grammarOf(f.Language)
+	if lang.IsComponent(f.Path) {
+		script := *f
+		script.Src, g = lang.ComponentScript(f.Src)
+		f = &script
+	}
 	t, err := p.Parse(ctx, g, f.Src)
 	if err != nil || g != lang.TypeScript {
 		return t, err

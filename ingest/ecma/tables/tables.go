@@ -134,7 +134,7 @@ func isTest(p string) bool {
 // Scripted tells whether a file's language needs no declaration of fields.
 func Scripted(p string) bool {
 	switch path.Ext(p) {
-	case ".js", ".jsx", ".mjs", ".cjs":
+	case ".js", ".jsx", ".mjs", ".cjs", "":
 		return true
 	}
 	return false

@@ -1,13 +1,6 @@
 package packages
 
-import (
-	"regexp"
-	"strings"
-)
-
-// Cargo reads a Cargo.toml.
-var Cargo = named("Cargo.toml", regexp.MustCompile(
-	`(?m)^\[package\].*\n(?:[^\[\n].*\n|\n)*?\s*name\s*=\s*["']([^"']+)`))
+import "strings"
 
 // Crate returns the module that a file is by its place. Tests, examples and programs beside the
 // first one are crates of their own.

@@ -1,0 +1,32 @@
+package ingest
+
+import (
+	"path"
+
+	"github.com/codegraphdb/codegraph/ingest/lang"
+)
+
+// manifestNames are the files whose loss changes how code is resolved.
+var manifestNames = lang.WordSet(`go.mod package.json pom.xml tsconfig.json jsconfig.json
+	pyproject.toml Cargo.toml composer.json compile_commands.json`)
+
+// hidesCode reports whether a skipped file may hold definitions or calls of the project. Images,
+// data and vendored dependencies do not, so they leave answers complete.
+func hidesCode(file, language, reason string) bool {
+	switch reason {
+	case SkipVendored:
+		return false
+	case SkipLanguage, SkipSubmodule, SkipDeep:
+		return true
+	case SkipUnreadable: // it may be a directory
+		if path.Ext(file) == "" {
+			return true
+		}
+	}
+	return language != "" || lang.Unread(file) || manifestNames[path.Base(file)]
+}
+
+// readAnyway reports whether a file that looks like no text is a manifest that was decoded and read.
+func readAnyway(file, reason string) bool {
+	return reason == SkipUTF16 && manifestNames[path.Base(file)]
+}

@@ -1,0 +1,127 @@
+package java
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/ingest/lang"
+)
+
+// Frameworks add methods that the source does not show. They are entered without a symbol of the
+// tree: they only carry types to the calls that follow.
+
+// lombokGetters are the annotations that make Lombok generate getters.
+var lombokGetters = lang.WordSet(`Data Getter Value`)
+
+// annotated reports whether a declaration has one of the annotations.
+func (r reader) annotated(decl int, names map[string]bool) bool {
+	mods := r.t.ChildOf(decl, lang.KModifiers)
+	if mods == 0 {
+		return false
+	}
+	for x := range r.t.Kids(mods) {
+		if k := r.t.Kind(x); k != lang.KMarkerAnnotation && k != lang.KAnnotation {
+			continue
+		}
+		if name := r.t.FieldText(x, lang.FName); names[last(name)] && r.fromLombok(name) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r reader) fromLombok(annotation string) bool {
+	return front(annotation) == "lombok" || slices.ContainsFunc(r.f.imports, func(i *imported) bool {
+		return i.name == "lombok."+annotation || i.all && i.name == "lombok"
+	})
+}
+
+// lombok adds the getters of the class declared at i.
+func (r reader) lombok(i int, c *class) {
+	t, all := r.t, r.annotated(i, lombokGetters)
+	for x := range t.Kids(t.Child(i, lang.FBody)) {
+		if t.Kind(x) != lang.KFieldDeclaration {
+			continue
+		}
+		own := r.annotated(x, lombokGetters)
+		for d := range t.Kids(x) {
+			if t.Kind(d) != lang.KVariableDeclarator {
+				continue
+			}
+			f := c.fields[t.FieldText(d, lang.FName)]
+			if f == nil || f.name == "" || !own && (!all || f.mods&isStatic != 0) {
+				continue
+			}
+			prefix := "get"
+			if f.spec.form == fPrimitive && f.spec.name == "boolean" {
+				prefix = "is"
+			}
+			c.generate(prefix+strings.ToUpper(f.name[:1])+f.name[1:], f.mods&isStatic, f.spec)
+		}
+	}
+}
+
+// generate adds a method with the given arguments and result, unless the class has one of that name.
+func (c *class) generate(name string, m mods, specs ...*spec) {
+	if len(c.methods[name]) == 0 {
+		c.add(&method{name: name, class: c, mods: m | isPublic | isImplicit, generated: true,
+			specs: specs})
+	}
+}
+
+// repositoryMethod is a method of Spring Data's repositories that returns entities.
+type repositoryMethod struct {
+	arguments int
+	holder    string // of the entities; "" for the entity itself
+}
+
+var (
+	springRepositories = lang.WordSet(`JpaRepository CrudRepository ListCrudRepository MongoRepository`)
+	repositoryMethods  = map[string]repositoryMethod{"findById": {1, "java.util.Optional"},
+		"findAll": {0, "java.util.List"}, "findAllById": {1, "java.util.List"},
+		"saveAll": {1, "java.util.List"}, "save": {1, ""}, "saveAndFlush": {1, ""},
+		"getReferenceById": {1, ""}, "getById": {1, ""}, "getOne": {1, ""}}
+)
+
+// springData adds the methods that an interface inherits from a Spring Data repository.
+func (r reader) springData(c *class) {
+	for _, base := range c.above {
+		if !springRepositories[last(base.name)] || len(base.args) != 2 || !r.fromSpringData(base.name) {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(repositoryMethods)) {
+			m, result := repositoryMethods[name], base.args[0]
+			if m.holder != "" {
+				result = &spec{form: fClass, name: m.holder, args: []*spec{result}}
+			}
+			object := []*spec{{form: fClass, name: "java.lang.Object"}}
+			c.generate(name, 0, append(slices.Repeat(object, m.arguments), result)...)
+		}
+	}
+}
+
+func (r reader) fromSpringData(name string) bool {
+	const prefix = "org.springframework.data."
+	return strings.HasPrefix(name, prefix) || slices.ContainsFunc(r.f.imports, func(i *imported) bool {
+		return strings.HasPrefix(i.name, prefix) && (i.all || last(i.name) == name)
+	})
+}
+
+// generatedCall reports a call of a generated method: as one of the library type that the class
+// inherits it from, or else as a use of the field that it returns.
+func (r *resolver) generatedCall(m *method, at int) {
+	if above := r.missingAbove(m.class); m.class.isInterface() && len(above) > 0 {
+		inherited := method{name: m.name}
+		r.out.Edge(r.from, graph.Calls, r.out.Foreign(inherited.key(above[0].sym.Key)), lang.ByGuess, at)
+		return
+	}
+	for _, prefix := range []string{"get", "is"} {
+		if name, ok := strings.CutPrefix(m.name, prefix); ok && name != "" {
+			if f := m.class.fields[strings.ToLower(name[:1])+name[1:]]; f != nil {
+				r.out.Edge(r.from, graph.References, f.sym, lang.ByType, at)
+			}
+		}
+	}
+}

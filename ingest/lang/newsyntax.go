@@ -1,0 +1,72 @@
+package lang
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+)
+
+// respelling replaces syntax that a grammar does not know with syntax of the same length and shape
+// that it does. The first group of the pattern is overwritten with fill.
+type respelling struct {
+	pattern *regexp.Regexp
+	fill    byte
+	// local restricts it to lines with errors, because it would change valid code.
+	local bool
+}
+
+var (
+	typeofImport  = respelling{regexp.MustCompile(`\btypeof\s+import(\(\s*["'][^"'\n]*["']\s*\))`), '_', false}
+	bareAmpersand = respelling{regexp.MustCompile(`(?:^|[^&])(&)(?:$|[^&=])`), '|', true}
+
+	respellings = [grammars][]respelling{
+		Go:         {{regexp.MustCompile(`\b(n)ew\(`), 'N', true}},                             // new(expression)
+		Python:     {{regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`), 'f', false}}, // template strings
+		JavaScript: {bareAmpersand},
+		TypeScript: {typeofImport},
+		TSX:        {typeofImport, bareAmpersand},
+	}
+)
+
+// parseRespelled parses a text with errors again with newer syntax respelled, and returns the tree
+// with fewer errors. The tree refers to the original text.
+func (p *Parser) parseRespelled(ctx context.Context, g Grammar, t *Tree) (*Tree, error) {
+	src, before := t.src, t.Errors()
+	text := bytes.Clone(src)
+	for _, r := range respellings[g] {
+		if !r.local {
+			r.apply(text)
+			continue
+		}
+		done := 0
+		for _, n := range t.n {
+			if n.kind != KError && n.flags&flagMissing == 0 || int(n.end) < done {
+				continue
+			}
+			from := done + bytes.LastIndexByte(src[done:max(done, int(n.start))], '\n') + 1
+			rest, _, _ := bytes.Cut(src[n.end:], []byte("\n"))
+			done = int(n.end) + len(rest)
+			r.apply(text[from:done])
+		}
+	}
+	if bytes.Equal(text, src) {
+		return t, nil
+	}
+	t, err := p.parseWhole(ctx, g, text)
+	if err != nil {
+		return nil, err
+	}
+	if t.Errors() >= before {
+		return p.parseWhole(ctx, g, src) // the first tree did not outlive the second parse
+	}
+	t.SetSource(src)
+	return t, nil
+}
+
+func (r respelling) apply(text []byte) {
+	for _, m := range r.pattern.FindAllSubmatchIndex(text, -1) {
+		for i := m[2]; i < m[3]; i++ {
+			text[i] = r.fill
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package python
+
+import "strings"
+
+// What the resolver knows about frameworks whose source it does not see.
+var (
+	// relationFields are the Django fields that hold a model, which their first argument names.
+	relationFields = wordSet(`ForeignKey OneToOneField`)
+	// querySetOne and querySetMany are the methods of a Django query set that return one of its
+	// models, and another query set. querySetPair return a model and whether it was created.
+	querySetOne  = wordSet(`get create first last earliest latest aget acreate afirst alast`)
+	querySetMany = wordSet(`all filter exclude order_by distinct reverse annotate alias none using only
+		defer select_related prefetch_related select_for_update union iterator`)
+	querySetPair = wordSet(`get_or_create update_or_create aget_or_create aupdate_or_create`)
+	// taskDispatchers are the methods by which Celery, RQ, Dramatiq and Django run a task.
+	taskDispatchers = wordSet(`delay delay_on_commit apply apply_async s si signature send
+		send_with_options enqueue`)
+)
+
+// knownFrameworks are external even in a tree that declares no dependencies: their routes and
+// relations are extracted by name.
+const knownFrameworks = `django fastapi flask`
+
+const querySet = "django.db.models.QuerySet"
+
+// frameworkResult returns the result of a call of a framework's function, nil if none is known.
+func (v *evaluator) frameworkResult(s *shape, args []*expr) types {
+	name := lastPart(s.path)
+	if s.on != nil {
+		if s.on.path != querySet || len(s.on.args) == 0 {
+			return nil
+		}
+		switch model := s.on.args[0]; {
+		case querySetOne[name]:
+			return model
+		case querySetMany[name]:
+			return types{s.on}
+		case querySetPair[name]:
+			return anInstance(tupleClass, model, opaque)
+		}
+		return opaque
+	}
+	if len(args) == 0 || !strings.HasPrefix(s.path, "django.") {
+		return nil
+	}
+	switch {
+	case relationFields[name], name == "get_object_or_404":
+		return v.model(args)
+	case name == "ManyToManyField":
+		return anInstance(querySet, v.model(args))
+	}
+	return nil
+}
+
+// model returns an instance of the class that a call gets first, or as the keyword argument to.
+func (v *evaluator) model(args []*expr) types {
+	for i, a := range args {
+		switch {
+		case a.op == opKeyword && a.name == "to":
+			return v.instances(v.types(a.x))
+		case i == 0 && a.op != opKeyword:
+			return v.instances(v.types(a))
+		}
+	}
+	return nil
+}
+
+// manager returns the default manager of a Django model, nil if c is no model.
+func (v *evaluator) manager(c *class) types {
+	for _, k := range v.ancestors(c) {
+		for _, base := range k.foreign {
+			if strings.HasPrefix(base, "django.") && (lastPart(base) == "Model" ||
+				strings.HasPrefix(lastPart(base), "Abstract")) {
+				return anInstance(querySet, c.one)
+			}
+		}
+	}
+	return nil
+}
+
+// mayBeDescriptor reports whether a class attribute holds an object of a dependency. Reading it
+// through an instance may then give anything, as with the columns and relations of an ORM.
+func (v *evaluator) mayBeDescriptor(m *member, t types) bool {
+	return m.inBody && m.typ == nil && len(t) == 1 && t[0].kind == sForeignInstance &&
+		t[0].path != "" && t[0].path != querySet && !v.a.standard(t[0].path)
+}
