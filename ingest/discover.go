@@ -35,6 +35,7 @@ type Project struct {
 	root     *os.Root
 	git      *git // nil if git knows nothing of the tree
 
+	origin       string              // see originID; "" without a remote
 	dependencies map[string][]string // by package manager
 	importRoots  []lang.ImportRoot
 	vendorDirs   map[string]bool // results of thirdParty

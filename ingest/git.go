@@ -177,8 +177,8 @@ func (g *git) prefix(ctx context.Context) string {
 	return strings.TrimSpace(string(p))
 }
 
-// remoteName returns what RemoteName makes of the remote's URL, "" if there is none.
-func (g *git) remoteName(ctx context.Context) string {
+// remoteURL returns the URL of the remote, "" if there is none.
+func (g *git) remoteURL(ctx context.Context) string {
 	remotes, err := g.run(ctx, "remote")
 	if err != nil {
 		return ""
@@ -195,7 +195,7 @@ func (g *git) remoteName(ctx context.Context) string {
 	if err != nil {
 		return ""
 	}
-	return RemoteName(strings.TrimSpace(string(url)))
+	return strings.TrimSpace(string(url))
 }
 
 // RemoteName returns host-less owner/name of a git URL, or the last part of a path.
@@ -227,8 +227,9 @@ func (p *Project) nameRevision(ctx context.Context, g *git, opts DiscoverOptions
 		p.Revision = "tree." + p.hash(pathsOf(p.Files))
 		return ctx.Err()
 	}
-	if name := g.remoteName(ctx); name != "" {
-		p.Name = path.Join(name, g.prefix(ctx))
+	if url := g.remoteURL(ctx); url != "" && RemoteName(url) != "" {
+		prefix := g.prefix(ctx)
+		p.Name, p.origin = path.Join(RemoteName(url), prefix), originID(url, prefix)
 	}
 	if p.Name == "" {
 		p.Name = filepath.Base(p.Root)

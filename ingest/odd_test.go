@@ -307,7 +307,7 @@ func TestFileTime(t *testing.T) {
 func TestStrayBytesCostNoFile(t *testing.T) {
 	src := "/* Fran\xe7ois */\nint f(void) { return 1; }\n" + strings.Repeat("\n", 200)
 	got := transcript(runTree(t, writeTree(t, map[string]string{"a.c": src}), Options{Repo: 7}))
-	for _, want := range []string{`"a.c" partial`, "no text in UTF-8", "Function . repo:7 f()."} {
+	for _, want := range []string{`"a.c" ok`, "François", "Function . repo:7 f()."} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is not in\n%s", want, got)
 		}

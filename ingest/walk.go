@@ -20,6 +20,9 @@ const maxDirs = 200
 func (p *Project) list(ctx context.Context, g *git, opts DiscoverOptions) ([]string, error) {
 	if g != nil && !opts.NoGit {
 		if files, ok := g.files(ctx); ok {
+			if err := p.checkSparse(ctx, g, slices.Clone(files)); err != nil {
+				return nil, err
+			}
 			return cutDeep(p.filterOwnIgnores(files)), nil
 		}
 	}

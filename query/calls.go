@@ -56,14 +56,16 @@ func (e *Env) GetSymbol(ctx context.Context, ref Ref) (*Symbol, *Trailer, error)
 func (e *Env) Neighbors(ctx context.Context, ref Ref, types []graph.EdgeType,
 	dir Direction) (*Relations, error) {
 	spec := graph.ExpandSpec{Out: dir != In, In: dir != Out, Types: graph.NewEdgeSet(types...)}
-	return e.relations(ctx, ref, func(*read.Vertex) graph.ExpandSpec { return spec }, nil)
+	return e.relations(ctx, ref, question{spec: func(*read.Vertex) graph.ExpandSpec { return spec }})
 }
 
 // Callers returns who calls a symbol, with the places of the calls. The callers of a type are those
 // who make a value of it or call it. References spelled with the symbol's name that nothing
-// resolves could be further callers: they are a gap.
+// resolves could be further callers: they are a gap. Calls of the methods that it overrides, and of
+// the names that other repositories import it by, are included.
 func (e *Env) Callers(ctx context.Context, ref Ref) (*Relations, error) {
-	return e.relations(ctx, ref, callersSpec, (*call).unresolvedCallers)
+	return e.relations(ctx, ref, question{spec: callersSpec, gaps: (*call).unresolvedCallers,
+		indirect: true, local: repositoryPrivate})
 }
 
 func callersSpec(v *read.Vertex) graph.ExpandSpec {
@@ -77,16 +79,25 @@ func callersSpec(v *read.Vertex) graph.ExpandSpec {
 // Callees returns what a symbol calls, with the places of the calls. Its calls that nothing
 // resolves are a gap.
 func (e *Env) Callees(ctx context.Context, ref Ref) (*Relations, error) {
-	return e.relations(ctx, ref, calleesSpec, (*call).unresolvedCallees)
+	return e.relations(ctx, ref, question{spec: calleesSpec, gaps: (*call).unresolvedCallees,
+		local: func(v *graph.Vertex) bool { return v.Path != "" }})
 }
 
 func calleesSpec(*read.Vertex) graph.ExpandSpec {
 	return graph.ExpandSpec{Out: true, Types: graph.NewEdgeSet(graph.Calls)}
 }
 
+// question is a question of one hop.
+type question struct {
+	spec     func(*read.Vertex) graph.ExpandSpec
+	gaps     func(*call, context.Context, *read.Vertex) error // may be nil
+	indirect bool                                             // see indirectCallers
+	// local reports whether only the symbol's own repository can hide a part of the answer.
+	local func(*graph.Vertex) bool
+}
+
 // relations answers the questions of one hop.
-func (e *Env) relations(ctx context.Context, ref Ref, spec func(*read.Vertex) graph.ExpandSpec,
-	gaps func(*call, context.Context, *read.Vertex) error) (*Relations, error) {
+func (e *Env) relations(ctx context.Context, ref Ref, q question) (*Relations, error) {
 	c, ctx := e.begin(ctx)
 	defer c.cancel()
 	v, err := c.resolve(ctx, ref)
@@ -94,22 +105,25 @@ func (e *Env) relations(ctx context.Context, ref Ref, spec func(*read.Vertex) gr
 		return nil, err
 	}
 	out := &Relations{Symbol: c.r.Symbol(v)}
-	out.Relations, err = c.oneHop(ctx, v, spec(v))
+	out.Relations, err = c.oneHop(ctx, v, q.spec(v), q.indirect)
 	if err = c.cut(ctx, err); err != nil {
 		return nil, err
 	}
-	if gaps != nil {
-		if err = c.cut(ctx, gaps(c, ctx, v)); err != nil {
+	if q.gaps != nil {
+		if err = c.cut(ctx, q.gaps(c, ctx, v)); err != nil {
 			return nil, err
 		}
+	}
+	if q.local != nil && q.local(v.Props) {
+		ref.Repo = out.Symbol.RepoName
 	}
 	out.Trailer = c.end(ref.Repo)
 	return out, nil
 }
 
 // oneHop reads the edges of v. What it returns with an error of a bound is right as far as it goes.
-func (c *call) oneHop(ctx context.Context, v *read.Vertex, spec graph.ExpandSpec) ([]Relation,
-	error) {
+func (c *call) oneHop(ctx context.Context, v *read.Vertex, spec graph.ExpandSpec,
+	indirect bool) ([]Relation, error) {
 	var hops []hop
 	spec.Sites = spec.Out
 	most := c.r.Limits().MaxRows
@@ -122,6 +136,9 @@ func (c *call) oneHop(ctx context.Context, v *read.Vertex, spec graph.ExpandSpec
 		}
 		return nil
 	})
+	if bound == nil && indirect {
+		hops, bound = c.indirectCallers(ctx, v, hops)
+	}
 	if err := c.cut(ctx, bound); err != nil {
 		return nil, err
 	}
@@ -186,13 +203,6 @@ func (c *call) inSites(ctx context.Context, hops []hop) (map[read.EdgeID]*graph.
 		}
 	}
 	return c.r.Sites(ctx, ids)
-}
-
-// unresolvedCallers adds the gap for calls that are spelled like v.
-func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
-	n, err := c.unresolvedNamed(ctx, []*read.Vertex{v})
-	c.gap(GapUnresolved, n, false, "%d calls named %q are not resolved", n, v.Props.Name)
-	return err
 }
 
 // unresolvedNamed counts the unresolved calls that are spelled like one of vs.

@@ -192,7 +192,7 @@ func codeProcedures() []builtin {
 			if err != nil || v == nil {
 				return err
 			}
-			found, err := c.oneHop(p.Ctx, v, spec(v))
+			found, err := c.oneHop(p.Ctx, v, spec(v), spec(v).In)
 			if err != nil {
 				return err
 			}

@@ -41,12 +41,15 @@ func (c *call) resolve(ctx context.Context, ref Ref) (*read.Vertex, error) {
 		return v, err
 	}
 	if file, line, ok := splitPlace(text); ok {
-		found, err := c.atPlace(ctx, file, line, repo)
+		found, err := c.atPlace(ctx, file, line, path.IsAbs(text), repo)
 		if err != nil || len(found) > 0 {
 			return c.single(ctx, text, found, err)
 		}
 	}
 	found, err := c.byName(ctx, text, repo)
+	if err == nil && len(found) == 0 {
+		found, err = c.bySpelling(ctx, text, repo)
+	}
 	if err == nil && len(found) == 0 {
 		return nil, c.notFound(ctx, text, repo)
 	}
@@ -140,9 +143,10 @@ func (c *call) byName(ctx context.Context, text string, repo graph.RepoID) ([]*r
 				full := read.QualifiedName(v.Props)
 				switch {
 				case seen[v]:
-				case full == text || v.Props.Path == text:
+				case full == text || v.Props.Path == text || dottedName(full) == text:
 					whole = append(whole, v)
-				case HasNameSuffix(full, text) || HasNameSuffix(v.Props.Path, text):
+				case HasNameSuffix(full, text) || HasNameSuffix(v.Props.Path, text) ||
+					HasNameSuffix(dottedName(full), text):
 					suffix = append(suffix, v)
 				}
 				seen[v] = true
@@ -191,20 +195,25 @@ func cutLast(text string) (string, uint32, bool) {
 
 // atPlace finds the innermost definitions around a line, one per file whose path ends in file; a
 // file without one stands for itself.
-func (c *call) atPlace(ctx context.Context, file string, line uint32,
+func (c *call) atPlace(ctx context.Context, file string, line uint32, absolute bool,
 	repo graph.RepoID) ([]*read.Vertex, error) {
-	var files []*read.Vertex
+	var files, enclosed []*read.Vertex
 	spec := &graph.ScanSpec{Index: graph.IndexPath, Value: path.Base(file), Repo: repo}
 	err := c.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 		for _, v := range batch {
 			if v.Props.Path == file || strings.HasSuffix(v.Props.Path, "/"+file) {
 				files = append(files, v)
+			} else if strings.HasSuffix(file, "/"+v.Props.Path) { // file may be absolute
+				enclosed = append(enclosed, v)
 			}
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, err
+	}
+	if len(files) == 0 && absolute {
+		files = longestPaths(enclosed)
 	}
 	if whole := slices.DeleteFunc(slices.Clone(files), func(v *read.Vertex) bool {
 		return v.Props.Path != file

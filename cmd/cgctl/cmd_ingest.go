@@ -97,6 +97,7 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 	}
 	a.note("%s at %s: %d files in %s", job.name, shortRevision(project.Revision),
 		len(project.Files), project.Root)
+	job.current = job.current || switchedBranch(ctx, c, project, job.name)
 	p, state := newProgress(a.err), (*ingest.State)(nil)
 	if !job.fresh && len(job.indexes) == 0 {
 		state = a.openState(project.Root)
@@ -123,6 +124,17 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 		Defects: len(report.Defects), Touched: len(report.Touched),
 		ElapsedMillis: time.Since(began).Milliseconds(),
 		indexSummary:  indexSummary{report.Documents, report.LeftOut, report.Resolved, report.Odd}})
+}
+
+// switchedBranch reports whether the working tree has moved to a branch from the repository's
+// current revision. Errors are left to the import, which reports them.
+func switchedBranch(ctx context.Context, c *codegraph.Client, p *ingest.Project, name string) bool {
+	if p.Commit == "" {
+		return false
+	}
+	resp, err := c.Repositories(ctx, name)
+	repos := resp.GetRepositories()
+	return err == nil && len(repos) == 1 && p.SwitchedFrom(ctx, repos[0].GetRevision())
 }
 
 // tellLeftOut names documents of indexes that are not taken in.

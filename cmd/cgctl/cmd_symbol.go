@@ -11,11 +11,13 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/graph"
 )
 
 const refHelp = `
 
-SYMBOL is a symbol key, a qualified name or a suffix of one (Scheduler.scheduleOne), or path:line.`
+SYMBOL is a symbol key, a qualified name or a suffix of one (Scheduler.scheduleOne), or path:line.
+Type#method, Type::method, name() and the full name of an external symbol (fmt.Sprintf) also work.`
 
 // place is where a symbol stands.
 func place(s *queryv1.Symbol) string {
@@ -198,9 +200,12 @@ func symbolDetails(s *queryv1.Symbol) *table {
 
 func (a *app) callersCommand() *cobra.Command {
 	read := &a.read
+	var direct bool
 	cmd := &cobra.Command{Use: "callers SYMBOL", Short: "List the callers of a symbol",
 		Example: "  cgctl callers Store.Put --repo shop",
-		Long:    "List the callers of a symbol, with call sites." + refHelp, Args: cobra.ExactArgs(1),
+		Long: "List the callers of a symbol, with call sites. Calls through an interface or a base " +
+			"class, JSX elements and task dispatch have the resolution dynamic." + refHelp,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callers(ctx, &queryv1.CallersRequest{Ref: read.ref(args[0]),
@@ -208,12 +213,18 @@ func (a *app) callersCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if direct {
+					resp.Relations = slices.DeleteFunc(resp.Relations, func(r *queryv1.Relation) bool {
+						return r.GetEdge().GetResolution() == graph.Dynamic.String()
+					})
+				}
 				return a.related(resp, "caller", func() *table {
 					return relationTable(resp.GetRelations())
 				})
 			})
 		}}
 	read.registerRepo(cmd)
+	cmd.Flags().BoolVar(&direct, "direct", false, "leave out calls whose resolution is dynamic")
 	return cmd
 }
 

@@ -171,7 +171,7 @@ func (w *watch) saved(ctx context.Context, b *saves.Batch) (bool, error) {
 	line := &savedLine{Revision: edits.Revision(), Files: edits.Len()}
 	line.step("read", b)
 	o := &opening{client: w.client, opts: codegraph.OpenOptions{Repo: w.name, Index: w.index,
-		Revision: line.Revision, Commits: w.project.Commits, Edit: true, Expect: &w.last.at}}
+		Revision: line.Revision, Commits: w.project.Lineage(), Edit: true, Expect: &w.last.at}}
 	for _, p := range w.project.Packages {
 		o.opts.Packages = append(o.opts.Packages, codegraph.Package{Manager: p.Manager, Name: p.Name})
 	}

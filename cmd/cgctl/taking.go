@@ -98,7 +98,7 @@ func (t *taking) begin(ctx context.Context, c *codegraph.Client) (*codegraph.Imp
 // takeIn takes the repository's lock, reads the files, and commits.
 func (a *app) takeIn(ctx context.Context, c *codegraph.Client, project *ingest.Project, t taking) (
 	*taken, error) {
-	t.open.Commits = project.Commits
+	t.open.Commits = project.Lineage()
 	for _, p := range project.Packages {
 		t.open.Packages = append(t.open.Packages, codegraph.Package{Manager: p.Manager, Name: p.Name})
 	}

@@ -97,6 +97,7 @@ func (r *goResolver) packageVertex() {
 		d.Flags &^= graph.FlagExported
 	}
 	r.out.Vertex(d)
+	r.out.Contains(r.out.Self, pkg.sym)
 	for _, imp := range r.f.imports {
 		if imp.path == "C" {
 			continue

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/fsnotify/fsnotify"
@@ -23,6 +24,7 @@ type Watcher struct {
 	Root    string
 	Source  *fsnotify.Watcher // the system's events
 	project *ingest.Project
+	headLog string // relative to Root
 }
 
 const (
@@ -31,8 +33,20 @@ const (
 	emptyFor = 2 * time.Second        // that long a file is empty only if it is meant to be
 )
 
-// headLog is written whenever git moves to another commit.
-const headLog = ".git/logs/HEAD"
+// headLog returns the file that git writes whenever it moves to another commit. In a linked worktree
+// or a submodule, .git is a file that names the directory.
+func headLog(root string) string {
+	dir := filepath.Join(root, ".git")
+	if info, err := os.Lstat(dir); err == nil && info.Mode().IsRegular() {
+		text, _ := os.ReadFile(dir) // without it, commits are noticed with the next save
+		if linked, ok := strings.CutPrefix(strings.TrimSpace(string(text)), "gitdir: "); ok {
+			if dir = linked; !filepath.IsAbs(linked) {
+				dir = filepath.Join(root, linked)
+			}
+		}
+	}
+	return filepath.Join(dir, "logs", "HEAD")
+}
 
 // Batch is what was written together.
 type Batch struct {
@@ -71,8 +85,9 @@ func (t *Watcher) Watch(ctx context.Context, p *ingest.Project) error {
 		}
 		delete(dirs, strings.TrimPrefix(filepath.ToSlash(rel), "."))
 	}
-	if _, err := os.Stat(filepath.Join(t.Root, filepath.Dir(headLog))); err == nil {
-		if err := t.add(path.Dir(headLog)); err != nil {
+	if rel, err := filepath.Rel(t.Root, headLog(t.Root)); err == nil {
+		t.headLog = filepath.ToSlash(rel)
+		if err := t.add(path.Dir(t.headLog)); err != nil && !errors.Is(err, syscall.ENOTDIR) {
 			return err
 		}
 	}
@@ -185,15 +200,19 @@ func (t *Watcher) take(ctx context.Context, b *Batch, e fsnotify.Event) (bool, e
 		return false, nil
 	}
 	rel = filepath.ToSlash(rel)
-	switch _, known := t.project.File(rel); {
+	_, known := t.project.File(rel)
+	if e.Has(fsnotify.Rename) && !known {
+		t.forget(e.Name)
+	}
+	switch {
 	case known:
 		if !slices.Contains(b.Paths, rel) {
 			b.Paths = append(b.Paths, rel)
 			slices.Sort(b.Paths)
 		}
-	case rel == headLog:
+	case rel == t.headLog:
 		b.Other = true
-	case strings.HasPrefix(rel, ".git/"), ofEditor(rel), t.gone(rel), t.project.Ignores(ctx, rel):
+	case strings.HasPrefix(rel, ".git/"), !filepath.IsLocal(rel), ofEditor(rel), t.gone(rel), t.project.Ignores(ctx, rel):
 		return false, nil
 	default:
 		b.Other = true
@@ -202,6 +221,16 @@ func (t *Watcher) take(ctx context.Context, b *Batch, e fsnotify.Event) (bool, e
 		}
 	}
 	return true, nil
+}
+
+// forget removes the watches below a directory that was renamed. They would keep reporting the old
+// paths, and prevent new watches of the same directories.
+func (t *Watcher) forget(dir string) {
+	for _, watched := range t.Source.WatchList() {
+		if watched == dir || strings.HasPrefix(watched, dir+string(filepath.Separator)) {
+			_ = t.Source.Remove(watched) // the system may have removed it already
+		}
+	}
 }
 
 // gone tells whether nothing of the project is or was at a path: a file that came and went.

@@ -1,0 +1,142 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/read"
+)
+
+// indirectCallers adds to the direct hops the calls that may reach v under another key: those of its
+// public names, which are heuristic, and those of the methods it overrides, which are dynamic.
+func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
+	aliases, err := c.published(ctx, v)
+	if err != nil {
+		return hops, err
+	}
+	bases, err := c.overridden(ctx, v)
+	if err != nil || len(aliases)+len(bases) == 0 {
+		return hops, err
+	}
+	listed := map[*read.Vertex]bool{v: true} // its own call of a base is a call of super
+	for i := range hops {
+		listed[hops[i].to] = true
+	}
+	targets, most := slices.Concat(aliases, bases), c.r.Limits().MaxRows
+	err = c.r.Expand(ctx, targets, callersSpec(v), func(i int, edges []graph.HalfEdge) error {
+		for _, e := range edges {
+			caller := c.r.Vertex(e.Other)
+			if listed[caller] {
+				continue
+			}
+			if len(hops) == most {
+				return read.RowLimit(most)
+			}
+			if listed[caller], e.Resolution = true, graph.Dynamic; i < len(aliases) {
+				e.Resolution = graph.Heuristic
+			}
+			hops = append(hops, hop{targets[i], caller, e, 1})
+		}
+		return nil
+	})
+	return hops, err
+}
+
+// overridden returns the methods that v overrides, directly or not.
+func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, error) {
+	if v.Props.Kind != graph.Method {
+		return nil, nil
+	}
+	all := []*read.Vertex{v}
+	for level := all; len(level) > 0; {
+		next, err := c.neighbours(ctx, level, graph.ExpandSpec{Out: true,
+			Types: graph.NewEdgeSet(graph.Overrides)})
+		if err != nil {
+			return nil, err
+		}
+		level = slices.DeleteFunc(next, func(base *read.Vertex) bool { return slices.Contains(all, base) })
+		all = append(all, level...)
+	}
+	return all[1:], nil
+}
+
+// families maps languages that call each other to one name.
+var families = map[string]string{"javascript": "typescript", "tsx": "typescript", "kotlin": "java",
+	"scala": "java", "c": "cpp", "swift": "cpp"}
+
+func family(language string) string {
+	if f, ok := families[language]; ok {
+		return f
+	}
+	return language
+}
+
+// repositoryPrivate reports whether the language keeps other repositories from calling v.
+func repositoryPrivate(v *graph.Vertex) bool {
+	f := family(v.Lang)
+	return v.Kind == graph.Function && !v.Has(graph.FlagExported) && (f == "go" || f == "typescript")
+}
+
+// mayCall reports whether an unresolved call in caller can be a call of v.
+func mayCall(caller, v *graph.Vertex) bool {
+	if repositoryPrivate(v) && caller.Repo != v.Repo {
+		return false
+	}
+	// Code that is generated from Protobuf is called in every language.
+	return v.Lang == "" || caller.Lang == "" || v.Lang == "protobuf" ||
+		family(caller.Lang) == family(v.Lang)
+}
+
+// unresolvedCallers adds the gap for unresolved calls that are spelled like v and can reach it, with
+// the places of the first few.
+func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
+	const examined, examples = 1024, 3 // further callers count without being looked at
+	name := c.r.Vertex(graph.IDOf(graph.UnresolvedKey(v.Props.Name)))
+	var hops []hop
+	var callers []*read.Vertex
+	var n uint64
+	spec := graph.ExpandSpec{In: true, Types: graph.NewEdgeSet(graph.UnresolvedCall)}
+	err := c.r.Expand(ctx, []*read.Vertex{name}, spec, func(_ int, edges []graph.HalfEdge) error {
+		for _, e := range edges {
+			if n += uint64(max(e.Count, 1)); len(hops) < examined {
+				hops = append(hops, hop{name, c.r.Vertex(e.Other), e, 1})
+				callers = append(callers, c.r.Vertex(e.Other))
+			}
+		}
+		return nil
+	})
+	if err == nil && n > 0 {
+		err = c.r.Fetch(ctx, callers, false)
+	}
+	var first []Relation
+	if err == nil {
+		hops = slices.DeleteFunc(hops, func(h hop) bool {
+			if mayCall(h.to.Props, v.Props) {
+				return false
+			}
+			n -= uint64(max(h.edge.Count, 1))
+			return true
+		})
+		slices.SortFunc(hops, func(a, b hop) int { return byPlace(a.to, b.to) })
+		first, err = c.relate(ctx, hops[:min(len(hops), examples)])
+	}
+	c.gap(GapUnresolved, n, false, "%d calls named %q are not resolved%s", n, v.Props.Name,
+		exampleSites(first))
+	return err
+}
+
+func exampleSites(calls []Relation) string {
+	var places []string
+	for _, r := range calls {
+		if sites := r.Edge.Sites; len(sites) > 0 {
+			places = append(places, fmt.Sprintf("%s:%d (%s)", sites[0].Path, sites[0].Line, r.Symbol.RepoName))
+		}
+	}
+	if len(places) == 0 {
+		return ""
+	}
+	return ", e.g. " + strings.Join(places, ", ")
+}
