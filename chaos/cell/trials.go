@@ -42,7 +42,7 @@ func Trials() []Trial {
 		// milliseconds; the simulation slows state machines down, here while leaders change, too.
 		rounds(planted.NoBarrier, "W3", "sim-transfer", 6, "bank"),
 		rounds(planted.ClosedTooHigh, "W3", "sim-apply", 60, "bank"),
-		rounds(planted.WriteFrozen, "W2", "sim-reshard", 20, "set"),
+		rounds(planted.WriteFrozen, "W2", "sim-reshard", 60, "set"),
 		rounds(planted.MergeForgets, "W2", "sim-reshard", 60, "set"),
 		timed(planted.IgnoreFloor, "W8", "pause", 30, "session"),
 		rounds(planted.EarlyRevision, "W7", "kill", 6, "revision"),

@@ -60,6 +60,8 @@
 //	no-latch         not within 13
 //	closed-too-high  not within 25
 //
+// Every fourth seed, and each with -only reshard, also splits, merges and moves shards throughout.
+//
 // Seeds can be narrowed to one kind of fault and to some workloads, as trials of mistakes are: with
 // -only transfer -with W3, 26 of 32 seeds saw no-barrier, with -only apply 6 of 34 closed-too-high.
 //
