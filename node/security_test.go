@@ -175,7 +175,7 @@ func TestImportTouchesOnlyItsRepository(t *testing.T) {
 	}
 }
 
-func TestEnableLimitsAndAudit(t *testing.T) {
+func TestEnableAndAudit(t *testing.T) {
 	log := tempFile(t, nil)
 	n := guarded(t, func(o *Options) {
 		o.BootstrapTokenFile, o.AuditLogFile = "", log
@@ -185,7 +185,7 @@ func TestEnableLimitsAndAudit(t *testing.T) {
 		}
 	})
 	wantError(t, "locking oneself out", n.db.SetAuthEnabled(call(t), true), graph.KindConflict)
-	admin := n.user("ops", "admin", "") // with a wrong token, which does no harm yet
+	admin := n.user("ops", "admin", "") // created with an unknown token, which is ignored so far
 	before, _ := n.db.Status(call(t))
 	if err := n.db.SetAuthEnabled(n.as(admin), true); err != nil {
 		t.Fatal(err)
