@@ -159,7 +159,7 @@ func (d *deployment) options() (flags map[string]string, o settings.Options) {
 		d.t.Fatalf("args %q", d.pod.Args)
 	}
 	env := strings.NewReplacer("$(POD_NAME)", "codegraph-0", "$(POD_NAMESPACE)", "default",
-		"$(NODE_NAME)", "machine")
+		"$(NODE_NAME)", "machine", "$(ZONE)", "a")
 	var args []string
 	for _, a := range d.pod.Args[1:] {
 		args = append(args, env.Replace(a))

@@ -75,7 +75,8 @@ func TestEverySettingHasAllSources(t *testing.T) {
 		"scrub-every": "7h", "scrub-rate": "7MiB", "workers": "3", "worker-memory": "7MiB",
 		"slow-query": "7s", "topology-size": "7MiB", "max-cluster-version": "1",
 		"rebalance-interval": "7s", "search-cache-size": "7MiB", "backup-locations": "s3://b/p",
-		"auth-max-staleness": "7s", "rate-limit": "7", "source-roots": "/srv"}
+		"auth-max-staleness": "7s", "rate-limit": "7", "source-roots": "/srv",
+		"trace-endpoint": "http://collector:4318", "trace-sample-ratio": "0.5"}
 	for _, s := range All {
 		if s.Doc == "" {
 			t.Errorf("%s has no description", s.Key)
@@ -179,7 +180,8 @@ func TestSettingKeys(t *testing.T) {
 		listen-ops advertise-host join bootstrap-expect shards max-cluster-version locality
 		rebalance-interval raft-log tls-cert tls-key tls-ca insecure cache-size memory-limit
 		topology-size search-cache-size embedding-models embedding-api-key-file backup-locations
-		backup-key-file slow-query workers worker-memory retention scrub-every scrub-rate log-level
+		backup-key-file slow-query workers worker-memory retention scrub-every scrub-rate
+		trace-endpoint trace-sample-ratio log-level
 		auth-bootstrap-token-file auth-max-staleness oidc-issuer oidc-audience oidc-user-claim
 		oidc-groups-claim audit-log-file rate-limit gossip-key-file source-roots`)
 	var got []string
