@@ -54,7 +54,8 @@ func TestDrift(t *testing.T) {
 // driftTrees lists the transcripts whose trees are edited: of each language whose analyzer tells
 // what others may ask of a file, as far as it is in this build.
 func driftTrees() []string {
-	return append([]string{"go", "python*", "typescript*", "javascript", "java*", "c*"},
+	return append([]string{"go", "python*", "typescript*", "javascript", "java*", "c*",
+		"applications/python-layouts", "applications/frameworks"},
 		tableTrees()...)
 }
 

@@ -26,7 +26,7 @@ func hidesCode(file, language, reason string) bool {
 	return language != "" || lang.Unread(file) || manifestNames[path.Base(file)]
 }
 
-// readAnyway reports whether a file that looks like no text is a manifest that was decoded and read.
+// readAnyway reports whether a file that looks like no text is a manifest that was decoded.
 func readAnyway(file, reason string) bool {
 	return reason == SkipUTF16 && manifestNames[path.Base(file)]
 }

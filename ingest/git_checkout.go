@@ -29,7 +29,8 @@ func originID(remote, prefix string) string {
 	place := remote
 	if u, err := url.Parse(remote); err == nil && u.Hostname() != "" {
 		place = u.Hostname() + "/" + RemoteName(remote)
-	} else if host, _, ok := strings.Cut(remote, ":"); ok && !strings.Contains(host, "/") && host != "file" {
+	} else if host, _, ok := strings.Cut(remote, ":"); ok && !strings.Contains(host, "/") &&
+		host != "file" {
 		place = host[strings.LastIndexByte(host, '@')+1:] + "/" + RemoteName(remote)
 	}
 	sum := sha256.Sum256([]byte("remote\x00" + strings.TrimPrefix(place, "file://") + "\x00" + prefix))
@@ -69,7 +70,8 @@ func (p *Project) checkSparse(ctx context.Context, g *git, present []string) err
 			}
 		}
 	}
-	missing := slices.DeleteFunc(p.filterOwnIgnores(present), func(f string) bool { return !absent[f] })
+	wanted := p.filterOwnIgnores(present)
+	missing := slices.DeleteFunc(wanted, func(f string) bool { return !absent[f] })
 	if len(missing) == 0 {
 		return nil
 	}

@@ -37,7 +37,8 @@ func TestShallowClonesShareLineage(t *testing.T) {
 		t.Errorf("clones of two remotes: %v and %v", first, other)
 	}
 	id := originID("git@host.example:o/r.git", "")
-	if id != originID("https://me:secret@host.example/o/r", "") || id == originID("https://b.example/o/r", "") {
+	if id != originID("https://me:secret@host.example/o/r", "") ||
+		id == originID("https://b.example/o/r", "") {
 		t.Error("the host and path do not identify a remote")
 	}
 }
@@ -49,7 +50,8 @@ func TestSwitchedFrom(t *testing.T) {
 	feature := runGit(t, root, "rev-parse", "HEAD")
 	runGit(t, root, "checkout", "-q", "main")
 	p := discover(t, root)
-	if !p.SwitchedFrom(t.Context(), feature+"-dirty.1") || p.SwitchedFrom(t.Context(), strings.Repeat("a", 40)) {
+	if !p.SwitchedFrom(t.Context(), feature+"-dirty.1") ||
+		p.SwitchedFrom(t.Context(), strings.Repeat("a", 40)) {
 		t.Error("on a branch, only a commit that was checked out counts")
 	}
 	runGit(t, root, "checkout", "-q", "--detach")

@@ -191,7 +191,7 @@ func separateNamesakes(units []lang.Unit, own string) {
 	for i := range units {
 		order[i] = &units[i]
 	}
-	slices.SortStableFunc(order, func(a, b *lang.Unit) int { return cmp.Compare(len(a.Dir), len(b.Dir)) })
+	slices.SortStableFunc(order, func(a, b *lang.Unit) int { return len(a.Dir) - len(b.Dir) })
 	first := map[[2]string]string{}
 	for _, u := range order {
 		key := [2]string{u.Manager, u.Package}
@@ -235,7 +235,7 @@ func (p *Project) readSettings() {
 		case f.Skip != "":
 		case base == "tsconfig.json", base == "jsconfig.json", base == "tsconfig.base.json":
 			p.manifest(i, p.tsConfig)
-		case (base == ".babelrc" || strings.Contains(base, ".config.")) && bundlerConfig.MatchString(base):
+		case bundlerConfig.MatchString(base):
 			p.manifest(i, p.bundlerAliases)
 		default:
 			p.manifest(i, p.pythonProject)

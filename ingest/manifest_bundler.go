@@ -9,8 +9,8 @@ import (
 )
 
 // bundlerConfig matches the configuration files that may define import aliases.
-var bundlerConfig = regexp.MustCompile(`^(?:(vite|vitest|webpack|rspack|rsbuild|rollup|vue|svelte|` +
-	`nuxt|next|astro|craco|babel)\.(?:[\w.]+\.)?config(?:\.\w+)?\.[cm]?[jt]s|\.babelrc)$`)
+var bundlerConfig = regexp.MustCompile(`^(?:(vite|vitest|webpack|rspack|rsbuild|rollup|vue|` +
+	`svelte|nuxt|next|astro|craco|babel)\.(?:[\w.]+\.)?config(?:\.\w+)?\.[cm]?[jt]s|\.babelrc)$`)
 
 // frameworkAliases are the aliases that a framework defines without configuration.
 var frameworkAliases = map[string]map[string][]string{

@@ -12,9 +12,11 @@ import (
 )
 
 var (
-	requirementName = regexp.MustCompile(`^[\s"'-]*([A-Za-z0-9][A-Za-z0-9._-]*)\s*(?:$|[\[<>=!~;@#(,"'\\])`)
-	requirementList = regexp.MustCompile(`(?s)(?i:require)\w*["']?\s*[=:]\s*[\[({].*?[\])}]\s*,?\s*(?:\n|\)|$)`)
-	requirementKey  = regexp.MustCompile(`^\s*\w*(?:requires?|deps)\s*=`)
+	requirementName = regexp.MustCompile(
+		`^[\s"'-]*([A-Za-z0-9][A-Za-z0-9._-]*)\s*(?:$|[\[<>=!~;@#(,"'\\])`)
+	requirementList = regexp.MustCompile(
+		`(?s)(?i:require)\w*["']?\s*[=:]\s*[\[({].*?[\])}]\s*,?\s*(?:\n|\)|$)`)
+	requirementKey = regexp.MustCompile(`^\s*\w*(?:requires?|deps)\s*=`)
 )
 
 // pythonProject records the dependencies and import roots that a file declares, if it is one of

@@ -10,8 +10,8 @@ import (
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
-// indirectCallers adds to the direct hops the calls that may reach v under another key: those of its
-// public names, which are heuristic, and those of the methods it overrides, which are dynamic.
+// indirectCallers adds to the direct hops the calls that may reach v under another key: those of
+// its public names, which are heuristic, and those of the methods it overrides, which are dynamic.
 func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
 	aliases, err := c.published(ctx, v)
 	if err != nil {
@@ -57,7 +57,7 @@ func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, 
 		if err != nil {
 			return nil, err
 		}
-		level = slices.DeleteFunc(next, func(base *read.Vertex) bool { return slices.Contains(all, base) })
+		level = slices.DeleteFunc(next, func(b *read.Vertex) bool { return slices.Contains(all, b) })
 		all = append(all, level...)
 	}
 	return all[1:], nil
@@ -90,8 +90,8 @@ func mayCall(caller, v *graph.Vertex) bool {
 		family(caller.Lang) == family(v.Lang)
 }
 
-// unresolvedCallers adds the gap for unresolved calls that are spelled like v and can reach it, with
-// the places of the first few.
+// unresolvedCallers adds the gap for unresolved calls that are spelled like v and can reach it,
+// with the places of the first few.
 func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	const examined, examples = 1024, 3 // further callers count without being looked at
 	name := c.r.Vertex(graph.IDOf(graph.UnresolvedKey(v.Props.Name)))
@@ -132,7 +132,8 @@ func exampleSites(calls []Relation) string {
 	var places []string
 	for _, r := range calls {
 		if sites := r.Edge.Sites; len(sites) > 0 {
-			places = append(places, fmt.Sprintf("%s:%d (%s)", sites[0].Path, sites[0].Line, r.Symbol.RepoName))
+			places = append(places, fmt.Sprintf("%s:%d (%s)", sites[0].Path, sites[0].Line,
+				r.Symbol.RepoName))
 		}
 	}
 	if len(places) == 0 {

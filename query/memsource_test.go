@@ -36,7 +36,8 @@ const memShards = 3
 //
 // A name like a/b.T.m is package a/b, type T, member m; what comes after the package is told by
 // the kind. ?x is the unresolved reference spelled x; a name without a line of its own is only
-// pointed at. KIND File and Directory: the name is the path. A name with | is a key, with | for a space.
+// pointed at. KIND File and Directory: the name is the path.
+// A name with | is a key, with | for a space.
 func newMemSource(text string) (*memSource, error) {
 	m := &memSource{keys: map[graph.VertexID]string{}, here: map[graph.VertexID]*graph.Vertex{},
 		edges: map[graph.VertexID][]graph.HalfEdge{}, calls: map[string]int{}}

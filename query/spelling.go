@@ -56,11 +56,13 @@ func externalKeys(text string) []string {
 	owner, name := text[:dot], text[dot+1:]
 	var keys []string
 	for _, s := range externalModules(owner) {
-		keys = append(keys, s.Child(graph.MethodDesc, name).String(), s.Child(graph.TypeDesc, name).String())
+		keys = append(keys, s.Child(graph.MethodDesc, name).String(),
+			s.Child(graph.TypeDesc, name).String())
 	}
 	if dot = strings.LastIndexByte(owner, '.'); dot > 0 && dot < len(owner)-1 {
 		for _, s := range externalModules(owner[:dot]) {
-			keys = append(keys, s.Child(graph.TypeDesc, owner[dot+1:]).Child(graph.MethodDesc, name).String())
+			class := s.Child(graph.TypeDesc, owner[dot+1:])
+			keys = append(keys, class.Child(graph.MethodDesc, name).String())
 		}
 	}
 	return keys

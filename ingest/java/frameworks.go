@@ -63,7 +63,7 @@ func (r reader) lombok(i int, c *class) {
 	}
 }
 
-// generate adds a method with the given arguments and result, unless the class has one of that name.
+// generate adds a method with the given arguments and result, unless the name is taken.
 func (c *class) generate(name string, m mods, specs ...*spec) {
 	if len(c.methods[name]) == 0 {
 		c.add(&method{name: name, class: c, mods: m | isPublic | isImplicit, generated: true,
@@ -78,8 +78,9 @@ type repositoryMethod struct {
 }
 
 var (
-	springRepositories = lang.WordSet(`JpaRepository CrudRepository ListCrudRepository MongoRepository`)
-	repositoryMethods  = map[string]repositoryMethod{"findById": {1, "java.util.Optional"},
+	springRepositories = lang.WordSet(`JpaRepository CrudRepository ListCrudRepository
+		MongoRepository`)
+	repositoryMethods = map[string]repositoryMethod{"findById": {1, "java.util.Optional"},
 		"findAll": {0, "java.util.List"}, "findAllById": {1, "java.util.List"},
 		"saveAll": {1, "java.util.List"}, "save": {1, ""}, "saveAndFlush": {1, ""},
 		"getReferenceById": {1, ""}, "getById": {1, ""}, "getOne": {1, ""}}

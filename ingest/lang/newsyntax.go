@@ -16,12 +16,17 @@ type respelling struct {
 }
 
 var (
-	typeofImport  = respelling{regexp.MustCompile(`\btypeof\s+import(\(\s*["'][^"'\n]*["']\s*\))`), '_', false}
-	bareAmpersand = respelling{regexp.MustCompile(`(?:^|[^&])(&)(?:$|[^&=])`), '|', true}
+	typeofImport = respelling{fill: '_',
+		pattern: regexp.MustCompile(`\btypeof\s+import(\(\s*["'][^"'\n]*["']\s*\))`)}
+	bareAmpersand = respelling{fill: '|', local: true,
+		pattern: regexp.MustCompile(`(?:^|[^&])(&)(?:$|[^&=])`)}
+	newOfExpression = respelling{fill: 'N', local: true, pattern: regexp.MustCompile(`\b(n)ew\(`)}
+	templateString  = respelling{fill: 'f',
+		pattern: regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`)}
 
 	respellings = [grammars][]respelling{
-		Go:         {{regexp.MustCompile(`\b(n)ew\(`), 'N', true}},                             // new(expression)
-		Python:     {{regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`), 'f', false}}, // template strings
+		Go:         {newOfExpression},
+		Python:     {templateString},
 		JavaScript: {bareAmpersand},
 		TypeScript: {typeofImport},
 		TSX:        {typeofImport, bareAmpersand},

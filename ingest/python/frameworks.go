@@ -57,9 +57,9 @@ func (v *evaluator) model(args []*expr) types {
 	for i, a := range args {
 		switch {
 		case a.op == opKeyword && a.name == "to":
-			return v.instances(v.types(a.x))
+			return v.asType(a.x)
 		case i == 0 && a.op != opKeyword:
-			return v.instances(v.types(a))
+			return v.asType(a)
 		}
 	}
 	return nil

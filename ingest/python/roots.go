@@ -88,7 +88,8 @@ func (a *analyzer) lookup(from *module, name string) *module {
 			return m
 		}
 	}
-	if len(all) == 0 || slices.ContainsFunc(all, func(m *module) bool { return m.unit != all[0].unit }) {
+	elsewhere := func(m *module) bool { return m.unit != all[0].unit }
+	if len(all) == 0 || slices.ContainsFunc(all, elsewhere) {
 		return nil
 	}
 	return all[0]

@@ -255,7 +255,7 @@ func (w *walker) call(i int) *expr {
 	}
 	e := &expr{op: opCall, x: callee}
 	switch callee.name {
-	case "cast":
+	case "cast", "ForeignKey", "OneToOneField", "ManyToManyField":
 		w.withTypes(func() { e.args = w.arguments(args) })
 	case "TypeVar", "NewType":
 		w.itself = t.First(args)

@@ -12,7 +12,8 @@ import (
 
 var _ = add(&language{
 	name: "php", files: ".php .phtml", grade: Resolved,
-	grammar: php.GetLanguage, manager: "composer", manifest: packages.Composer,
+	grammar: php.GetLanguage, quirks: quirks{older: olderPHP},
+	manager: "composer", manifest: packages.Composer,
 	tests: "/test/ /tests/ Test.php", marks: "Test", imports: written(packages.PHP),
 	far: packages.ForeignPHP,
 	rules: rules{separator: `\`, global: true, visible: true, inherited: true,

@@ -33,8 +33,8 @@ const (
 	emptyFor = 2 * time.Second        // that long a file is empty only if it is meant to be
 )
 
-// headLog returns the file that git writes whenever it moves to another commit. In a linked worktree
-// or a submodule, .git is a file that names the directory.
+// headLog returns the file that git writes whenever it moves to another commit. In a linked
+// worktree or a submodule, .git is a file that names the directory.
 func headLog(root string) string {
 	dir := filepath.Join(root, ".git")
 	if info, err := os.Lstat(dir); err == nil && info.Mode().IsRegular() {
@@ -212,7 +212,8 @@ func (t *Watcher) take(ctx context.Context, b *Batch, e fsnotify.Event) (bool, e
 		}
 	case rel == t.headLog:
 		b.Other = true
-	case strings.HasPrefix(rel, ".git/"), !filepath.IsLocal(rel), ofEditor(rel), t.gone(rel), t.project.Ignores(ctx, rel):
+	case strings.HasPrefix(rel, ".git/"), !filepath.IsLocal(rel), ofEditor(rel), t.gone(rel),
+		t.project.Ignores(ctx, rel):
 		return false, nil
 	default:
 		b.Other = true

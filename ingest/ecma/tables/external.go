@@ -19,11 +19,12 @@ var (
 	packageName     = regexp.MustCompile(`^(@\w[\w.-]*/)?\w[\w.-]*$`)
 )
 
-// External reports whether there is evidence that a specifier is outside the tree: it names a module
-// of the runtime, a dependency, or a module that the tree declares as ambient.
+// External reports whether there is evidence that a specifier is outside the tree: it names a
+// module of the runtime, a dependency, or a module that the tree declares as ambient.
 func (a *Tables) External(spec string) bool {
 	pkg, _ := splitSpecifier(spec)
-	if pkg == "node" || spec == LibModule || a.ambient[spec] != nil || runtimeScheme.MatchString(spec) {
+	if pkg == "node" || spec == LibModule || a.ambient[spec] != nil ||
+		runtimeScheme.MatchString(spec) {
 		return true
 	}
 	if knownFrameworks[pkg] {
@@ -33,8 +34,8 @@ func (a *Tables) External(spec string) bool {
 		_, ok := slices.BinarySearch(a.Base.Dependencies[graph.ManagerNPM], name)
 		return ok
 	}
-	return (required(pkg) || required("@types/"+strings.ReplaceAll(strings.TrimPrefix(pkg, "@"), "/", "__"))) &&
-		len(a.packagesNamed("", spec)) == 0
+	types := "@types/" + strings.ReplaceAll(strings.TrimPrefix(pkg, "@"), "/", "__")
+	return (required(pkg) || required(types)) && len(a.packagesNamed("", spec)) == 0
 }
 
 // Evidence returns the evidence for an edge into a module that the tree does not have. It returns
