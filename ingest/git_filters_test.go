@@ -40,7 +40,7 @@ func TestDiscoverRunsNoConfiguredProgram(t *testing.T) {
 			}
 			p, err := Discover(t.Context(), dir, DiscoverOptions{})
 			if err == nil {
-				defer p.Close()
+				defer func() { _ = p.Close() }()
 			}
 			if _, missing := os.Stat(ran); missing == nil {
 				t.Fatal("discovery ran the configured program")

@@ -20,7 +20,7 @@ func (p *Project) scriptLanguage(rel string) (language, skip string) {
 	if skip != "" {
 		return "", "" // the scan reports it
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // it is only read
 	var head [128]byte
 	n, _ := io.ReadFull(f, head[:]) // most files are shorter or longer
 	line, _, _ := bytes.Cut(head[:n], []byte("\n"))

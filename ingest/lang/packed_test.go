@@ -48,7 +48,7 @@ func TestPacked(t *testing.T) {
 		}
 		src = src[:min(len(src), 4000)]
 		for g := range grammars {
-			want, err := p.Parse(t.Context(), g, src)
+			want, err := p.parseWhole(t.Context(), g, src)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -57,7 +57,7 @@ func TestPacked(t *testing.T) {
 				func(b []byte) []byte { return append([]byte{0xff, 0xff, 0xff}, b...) },
 			} {
 				kept.change = change
-				got, err := again.Parse(t.Context(), g, src)
+				got, err := again.parseWhole(t.Context(), g, src)
 				if err != nil || !reflect.DeepEqual(got.n, want.n) || got.Result() != want.Result() {
 					t.Fatalf("%s, grammar %d: another tree, %v", name, g, err)
 				}

@@ -40,7 +40,9 @@ func TestRecent(t *testing.T) {
 			to := min(len(good), at+max(0, r.IntN(40)-30))
 			with := pieces[r.IntN(len(pieces))]
 			src := slices.Concat(good[:at], []byte(with), good[to:])
-			if k := p.Recent.texts[len(p.Recent.texts)-1]; k.edited(t.Context(), whole, src) != nil {
+			if slices.ContainsFunc(p.Recent.texts, func(k *recentText) bool { // Parse tries each
+				return k.edited(t.Context(), whole, src) != nil
+			}) {
 				spliced++
 			}
 			got, err := p.Parse(t.Context(), Go, src)

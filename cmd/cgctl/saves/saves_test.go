@@ -28,7 +28,7 @@ func watched(t *testing.T, root string) (scan func(), until func(func(*Batch) bo
 	scan = func() {
 		p, err := ingest.Discover(ctx, root, ingest.DiscoverOptions{NoGit: true})
 		must(t, err)
-		t.Cleanup(func() { p.Close() })
+		t.Cleanup(func() { must(t, p.Close()) })
 		must(t, w.Watch(ctx, p))
 	}
 	scan()
