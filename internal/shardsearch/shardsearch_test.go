@@ -13,7 +13,8 @@ import (
 func samples() (*Request, *Response) {
 	stats := fulltext.Stats{Docs: 1, Length: 2, Freq: []int64{3}}
 	ref := document.Ref{Slot: 4, Owner: 5}
-	filter := Filter{6, 7, []string{"go"}, []string{"a", "b"}, map[graph.VertexID]bool{{8}: true}}
+	filter := Filter{6, 7, []string{"go"}, []string{"a", "b"}, nil,
+		map[graph.VertexID]bool{{8}: true}}
 	symbol := &Symbol{graph.VertexID{1}, graph.Method, 2, 3, 4, "n", "c", &File{ref, 6, "p"}}
 	return &Request{OpRank, Model{"m", 2}, []string{"t"}, stats, []int8{-1, 1}, 9, AccuracyExact,
 			filter, nil, ref, 'S', 10},
