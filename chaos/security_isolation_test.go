@@ -21,7 +21,7 @@ import (
 // hiddenMark is in every name, path and text that only repository B has.
 const hiddenMark = "zebra"
 
-// B calls and implements A. A calls one function of B, and both define the C function checksum.
+// B calls and implements A. A calls one function of B, and each has a C function checksum.
 var isolationFiles = map[string]string{
 	"a/go.mod": "module example.com/a\n\nrequire example.com/b v1.0.0\n",
 	"a/store/store.go": `package store

@@ -55,7 +55,7 @@ func TestSecurityRotation(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			defer fresh.Close()
+			defer func() { _ = fresh.Close() }()
 			return runCypher(t.Context(), fresh, "RETURN 1")
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"os"
 	"strings"
 	"time"
 
@@ -37,10 +38,13 @@ func (n *Node) opsHandler(reg *prometheus.Registry) http.Handler {
 	return mux
 }
 
-// private serves only loopback clients, unless authentication is known to be off.
+// private serves only loopback clients, in a Kubernetes pod or unless authentication is known to
+// be off.
 func (n *Node) private(handler http.HandlerFunc) http.HandlerFunc {
+	inPod := os.Getenv("KUBERNETES_SERVICE_HOST") != ""
 	return func(w http.ResponseWriter, r *http.Request) {
-		if (n.security.guard.Enforced() || !n.current.Load()) && !settings.Loopback(r.RemoteAddr) {
+		open := !inPod && n.current.Load() && !n.security.guard.Enforced()
+		if !open && !settings.Loopback(r.RemoteAddr) {
 			http.Error(w, "profiles are served only to loopback clients", http.StatusForbidden)
 			return
 		}

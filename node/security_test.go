@@ -175,6 +175,37 @@ func TestImportTouchesOnlyItsRepository(t *testing.T) {
 	}
 }
 
+func TestAnnotationsOfSharedSymbolsNeedBothRepositories(t *testing.T) {
+	n := guarded(t, func(o *Options) { o.BootstrapTokenFile = "" })
+	ingestFile(n.testNode, "a", "r1", file("p", nil, "Own", "F", "G"))
+	ingestFile(n.testNode, "b", "r1", file("p", nil, "F", "G"))
+	admin, ofA, ofBoth := n.user("ops", "admin", ""), n.user("a", "reader", "a"),
+		n.user("both", "reader", "a")
+	n.user("both", "reader", "b")
+	if err := n.db.SetAuthEnabled(n.as(admin), true); err != nil {
+		t.Fatal(err)
+	}
+	query := func(token, text string) (cells []string) {
+		result, err := n.db.QueryAll(n.as(token), &queryv1.ExecuteRequest{Query: text})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, row := range result.Rows {
+			cells = append(cells, row[0].GetStringValue())
+		}
+		return cells
+	}
+	query(admin, "MATCH (f:Function)-[e:CALLS]->() SET f.note = 1, e.note = 1")
+	for token, want := range map[string][]string{ofA: {"Own"}, ofBoth: {"F", "Own"}} {
+		for _, pattern := range []string{"(f {note: 1})", "(f)-[{note: 1}]->()"} {
+			got := query(token, "MATCH "+pattern+" RETURN f.name ORDER BY f.name")
+			if !slices.Equal(got, want) {
+				t.Errorf("%s matches %v, want %v", pattern, got, want)
+			}
+		}
+	}
+}
+
 func TestEnableAndAudit(t *testing.T) {
 	log := tempFile(t, nil)
 	n := guarded(t, func(o *Options) {
@@ -208,10 +239,13 @@ func TestEnableAndAudit(t *testing.T) {
 			t.Error(err)
 		}
 	}
+	wantError(t, "revoking a bootstrap token", n.db.RevokeToken(n.as(admin), bootstrapToken),
+		graph.KindInvalid)
 	text, _ := os.ReadFile(log)
 	for _, want := range []string{`"user":"ops"`, `ListRepositories","outcome":"denied"`,
 		`SetAuthEnabled","outcome":"ok"`, "DELETE n"} {
-		if !strings.Contains(string(text), want) || strings.Contains(string(text), admin) {
+		if !strings.Contains(string(text), want) || strings.Contains(string(text), admin) ||
+			strings.Contains(string(text), bootstrapToken) {
 			t.Errorf("the audit log lacks %s, or has a token:\n%s", want, text)
 		}
 	}

@@ -79,7 +79,7 @@ func (x *expander) vertex(ctx context.Context, id graph.VertexID) (graph.Adjacen
 		return a, err
 	}
 	a.Edges = x.confident(graph.SortHalfEdges(x.edges))
-	if err := x.overlays(id, a.Edges); err != nil {
+	if err := x.overlays(ctx, id, a.Edges); err != nil {
 		return a, err
 	}
 	a.More = x.full

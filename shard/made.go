@@ -62,6 +62,9 @@ func (v *View) overlay(m *graph.Vertex) error {
 	if err != nil {
 		return err
 	}
+	if shared, err := v.definedOutside(m.ID); shared || err != nil {
+		return err
+	}
 	m.Labels, m.Properties = o.Labels, o.Properties
 	return nil
 }
@@ -123,7 +126,7 @@ func (x *expander) halves(ctx context.Context, id graph.VertexID) error {
 }
 
 // overlays lays over ingested edges what Cypher gave them.
-func (x *expander) overlays(id graph.VertexID, edges []graph.HalfEdge) error {
+func (x *expander) overlays(ctx context.Context, id graph.VertexID, edges []graph.HalfEdge) error {
 	if !x.v.kinds[graph.RowOverlay] || len(edges) == 0 {
 		return nil
 	}
@@ -152,12 +155,19 @@ func (x *expander) overlays(id graph.VertexID, edges []graph.HalfEdge) error {
 		}
 		found[end{info.Out, info.Type, info.Other}] = o.Properties
 	}
+	if err := r.err(); err != nil || len(found) == 0 {
+		return err
+	}
+	shared, err := x.edgesOutside(ctx, id)
+	for _, h := range shared {
+		delete(found, end{h.Out, h.Type.String(), h.Other})
+	}
 	for i := range edges {
-		if h := &edges[i]; h.ID == (graph.EdgeID{}) && len(found) > 0 {
+		if h := &edges[i]; h.ID == (graph.EdgeID{}) {
 			h.Properties = found[end{h.Out, h.Type.String(), h.Other}]
 		}
 	}
-	return r.err()
+	return err
 }
 
 // Locks returns the locks of transactions that are writing at or below the view's timestamp, as far

@@ -36,6 +36,32 @@ func (v *View) inScope(key []byte) bool {
 	return key[0] == graph.RowIndex && owner == 0 || v.scope.Owns(owner)
 }
 
+// definedOutside reports whether a repository outside the scope defines a vertex too. Annotations
+// are stored per vertex and edge, so those of a shared one may come from that repository's writers.
+func (v *View) definedOutside(id graph.VertexID) (bool, error) {
+	if v.scope == nil {
+		return false, nil
+	}
+	v.outside = true
+	defer func() { v.outside = false }()
+	return v.rows.seekPrefix(v.prefix(graph.RowVertex, id)), v.rows.err()
+}
+
+// edgesOutside returns the edges of a vertex that repositories outside the scope define.
+func (x *expander) edgesOutside(ctx context.Context, id graph.VertexID) ([]graph.HalfEdge, error) {
+	if x.v.scope == nil {
+		return nil, nil
+	}
+	x.v.outside = true
+	defer func() { x.v.outside = false }()
+	all := expander{v: x.v, spec: &graph.ExpandSpec{Out: true, In: true}}
+	if err := all.side(ctx, graph.RowOut, id); err != nil {
+		return nil, err
+	}
+	err := all.side(ctx, graph.RowIn, id)
+	return all.edges, err
+}
+
 // OwnerIDs lists the owners of a repository that have their home in this shard.
 func (v *View) OwnerIDs(ctx context.Context, repo graph.RepoID) ([]graph.OwnerID, error) {
 	index, err := v.indexRows()

@@ -22,6 +22,7 @@ type View struct {
 	mvcc.Sight
 	s       *Shard
 	scope   *graph.Scope
+	outside bool // read the rows that the scope hides, instead of the others
 	store   *store
 	memo    map[graph.Timestamp]bool
 	last    graph.Timestamp // most rows in a row are of one import
@@ -195,7 +196,7 @@ func (r *rowIter) settle(ok bool) bool {
 			continue
 		}
 		r.row, r.have = append(r.row[:0], key...), true
-		if lv := r.it.LazyValue(); lv.Len() > 0 && (r.v.scope == nil || r.v.inScope(key)) {
+		if lv := r.it.LazyValue(); lv.Len() > 0 && (r.v.scope == nil || r.v.inScope(key) != r.v.outside) {
 			return true
 		}
 	}

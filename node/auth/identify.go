@@ -20,6 +20,7 @@ const (
 	maxTokenBytes = 16 << 10
 	// minBootstrapToken is the least length of a token that an operator chooses.
 	minBootstrapToken = 32
+	tokenIDLength     = 12
 )
 
 // digest is the hash of a token. Tokens are compared only by it, so timing reveals nothing useful.
@@ -29,7 +30,7 @@ func digestOf(token string) digest { return sha256.Sum256([]byte(token)) }
 
 // newToken returns a token's public id and its secret, which contains the id.
 func newToken() (id, secret string) {
-	id = strings.ToLower(rand.Text()[:12])
+	id = strings.ToLower(rand.Text()[:tokenIDLength])
 	return id, tokenPrefix + id + "_" + rand.Text()
 }
 

@@ -97,13 +97,21 @@ func (s *Server) CreateToken(ctx context.Context, req *adminv1.CreateTokenReques
 // RevokeToken implements AuthService.
 func (s *Server) RevokeToken(ctx context.Context, req *adminv1.RevokeTokenRequest) (
 	*adminv1.RevokeTokenResponse, error) {
-	return &adminv1.RevokeTokenResponse{},
-		s.change(ctx, access.Change{RemoveToken: tokenID(req.GetId())})
+	id := tokenID(req.GetId())
+	if id == "" {
+		return nil, graph.Errorf(op, graph.KindInvalid, "that is neither an API token nor the id of one").
+			WithRemedy("see `cgctl auth token list`; a bootstrap token is replaced in its file")
+	}
+	return &adminv1.RevokeTokenResponse{}, s.change(ctx, access.Change{RemoveToken: id})
 }
 
-// tokenID accepts a whole token in place of its id, and drops the secret.
+// tokenID accepts a whole token in place of its id, and drops the secret. It returns "" for
+// other text, which may be a secret of another kind.
 func tokenID(text string) string {
 	id, _, _ := strings.Cut(strings.TrimPrefix(text, tokenPrefix), "_")
+	if len(id) != tokenIDLength {
+		return ""
+	}
 	return id
 }
 

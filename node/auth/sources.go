@@ -15,7 +15,7 @@ func checkAddJob(c *Call, req any) error {
 	r := req.(*adminv1.AddJobRequest)
 	switch {
 	case r.GetSource() == nil:
-		return c.caller.RequireWrite(r.GetRepo())
+		return c.requireSource(r.GetRepo())
 	case !c.caller.IsAdmin():
 		return c.caller.forbid("the admin role to add a source")
 	case r.GetSource().GetUrl() == "/" && strings.HasPrefix(r.GetSource().GetHost(), "("):
@@ -42,5 +42,14 @@ func (c *Call) checkSourcePaths(paths ...string) error {
 }
 
 func checkForgetSource(c *Call, req any) error {
-	return c.caller.RequireWrite(req.(*adminv1.ForgetSourceRequest).GetRepo())
+	return c.requireSource(req.(*adminv1.ForgetSourceRequest).GetRepo())
+}
+
+// requireSource checks the right to sync or forget a source. `cgctl upgrade` keeps its lock and its
+// record as sources.
+func (c *Call) requireSource(name string) error {
+	if strings.HasPrefix(name, "(upgrade") && !c.caller.IsAdmin() {
+		return c.caller.forbid("the admin role")
+	}
+	return c.caller.RequireWrite(name)
 }
