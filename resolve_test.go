@@ -21,25 +21,25 @@ func TestNameWithSeveralAddresses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer first.Close()
+	defer func() { _ = first.Close() }()
 	_, port, _ := net.SplitHostPort(first.Addr().String())
 	second, err := net.Listen("tcp", "127.0.0.2:"+port)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer second.Close()
+	defer func() { _ = second.Close() }()
 	c, err := Dial(t.Context(), Options{Addresses: []string{"db.test:" + port}})
 	if err != nil || len(c.nodes) != 2 {
 		t.Fatalf("Dial: %+v, %v", c, err)
 	}
-	defer c.Close()
+	defer func() { _ = c.Close() }()
 	for i, l := range []net.Listener{first, second} {
 		c.nodes[i].conn.Connect()
 		conn, err := l.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close()
+		defer func() { _ = conn.Close() }()
 	}
 }
 

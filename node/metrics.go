@@ -198,10 +198,6 @@ func (c *nodeCollector) collectReplicas(send func(figure, float64, ...string)) {
 	for _, r := range open {
 		id := r.Label()
 		stats, m := r.State().Stats(), r.State().Metrics()
-		rows := int64(0)
-		for _, n := range stats.Rows {
-			rows += n
-		}
 		send(figLeader, truth(r.LeaderTerm() != 0), id)
 		send(figTerm, float64(r.Term()), id)
 		send(figApplied, float64(stats.Applied), id)
@@ -212,7 +208,7 @@ func (c *nodeCollector) collectReplicas(send func(figure, float64, ...string)) {
 		send(figInstall, float64(r.Installed()), id)
 		send(figHandOvers, float64(r.Transfers()), id)
 		send(figRestarts, float64(c.node.groups.Restarts(r.Desc().ID)), id)
-		send(figRows, float64(rows), id)
+		send(figRows, float64(stats.TotalRows), id)
 		send(figDisk, float64(m.DiskBytes), id)
 		send(figReadAmp, float64(m.ReadAmp), id)
 	}

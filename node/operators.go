@@ -97,7 +97,7 @@ func (n *Node) carryStepHere(ctx context.Context, req *peerv1.CarryStepRequest) 
 		last, err := n.meta.Carry(ctx, current)
 		return &peerv1.CarryStepResponse{LastIndex: last}, err
 	}
-	if req.GetStep() == string(cluster.StepDrain) {
+	if req.GetStep() == string(cluster.StepDrain) && !req.GetReshard() { // asked of every node
 		o, err := current(ctx)
 		if err != nil {
 			return nil, err

@@ -32,13 +32,15 @@ func (n forOperators) CarryIn(ctx context.Context, o *cluster.Operator, shard ui
 func (n forOperators) Drain(ctx context.Context, o *cluster.Operator) {
 	ctx, cancel := context.WithTimeout(ctx, drainWithin)
 	defer cancel()
+	req := operators.Caller(o)
+	req.Reshard = false
 	var wg sync.WaitGroup
 	for _, node := range n.meta.state.Snapshot().Nodes() {
 		if !n.alive(node.ID) {
 			continue
 		}
 		wg.Go(func() {
-			if _, err := n.carryStepAt(ctx, node.ID, operators.Caller(o)); err != nil {
+			if _, err := n.carryStepAt(ctx, node.ID, req); err != nil {
 				n.logger.Info("a node did not drain its transactions", "peer", node.ID, "err", err)
 			}
 		})

@@ -71,7 +71,7 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 	try func(ctx context.Context, node string) error) error {
 	next, pause, hint := 0, retryPause, ""
 	var last error
-	for {
+	for tries := 1; ; tries++ {
 		node, followed := hint, hint != ""
 		if !followed {
 			node = n.leaderGuess(id)
@@ -97,7 +97,8 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 		default:
 			return err
 		}
-		if n.meta.state.Snapshot().Map().Replaced(id) {
+		searching := graph.IsKind(err, graph.KindNotLeader) && tries <= 2*len(members)
+		if !searching && n.meta.state.Snapshot().Map().Replaced(id) {
 			return errMoved(id)
 		}
 		var nl *group.NotLeaderError

@@ -232,6 +232,9 @@ func (s *source) on(ctx context.Context, d *cluster.Descriptor,
 		}
 		s.drop(d.ID, r)
 	}
+	if s.node.meta.state.Snapshot().Map().Replaced(d.ID) { // its rows are readable elsewhere
+		return errMoved(d.ID)
+	}
 	if s.partial && ctx.Err() == nil {
 		s.mu.Lock()
 		s.missing[d.ID] = err

@@ -277,6 +277,7 @@ func (a *applier) count(slot graph.Slot, key, value []byte, sign int64) {
 	}
 	ss := a.of
 	ss.rows += sign
+	a.st.rows += sign
 	a.st.kinds[key[0]] += sign
 	if planted.On(planted.NoisyApply) {
 		value = append(value[:len(value):len(value)], planted.Noise())

@@ -44,7 +44,8 @@ func derived(t *testing.T, fs vfs.FS, dir string, slots SlotRange, sources ...So
 		t.Fatal(err)
 	}
 	digest, rows := s.Digest()
-	if found, n, err := s.Recount(); err != nil || found != digest || n != rows {
+	if found, n, err := s.Recount(); err != nil || found != digest || n != rows ||
+		n != s.Stats().TotalRows {
 		t.Fatalf("%s counts %d rows and stores %d: %v", dir, rows, n, err)
 	}
 	return s

@@ -37,6 +37,7 @@ type state struct {
 	gc          mvcc.State
 	imports     map[graph.Timestamp]*importState
 	slots       map[graph.Slot]*slotState
+	rows        int64 // the sum over slots
 	kinds       map[byte]int64
 	pending     map[graph.TxnID]*graph.TxnRecord // staged here, not resolved
 	marks       []Totals                         // not stored: see Marked
@@ -100,6 +101,7 @@ func loadState(db pebble.Reader) (*state, error) {
 	if err != nil || fresh {
 		return nil, err
 	}
+	st.rows, _ = st.total()
 	return st, nil
 }
 

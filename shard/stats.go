@@ -19,9 +19,10 @@ type Stats struct {
 	Open        int // of these, without an outcome
 	// Due is the first safepoint at which a pass of GC would find something that no pass has seen
 	// to its end; zero: there is nothing, but for what a pin held that is gone.
-	Due  graph.Timestamp
-	Rows map[byte]int64    // physical rows per kind, too many after a split; do not change
-	Pins []graph.Timestamp // below the safepoint, still readable; do not change
+	Due       graph.Timestamp
+	Rows      map[byte]int64    // physical rows per kind, too many after a split; do not change
+	TotalRows int64             // exact, also after a split
+	Pins      []graph.Timestamp // below the safepoint, still readable; do not change
 	// Pending is how many transactions are prepared here and not resolved, MinPrepare the lowest of
 	// their timestamps: commits above it are to come.
 	Pending    int
@@ -34,7 +35,8 @@ func (s *Shard) publish() {
 	sum := &Stats{Descriptor: st.desc, Applied: st.applied.index, AppliedTerm: st.applied.term,
 		Base: st.base, Incarnation: st.incarnation, Safepoint: st.gc.Safepoint,
 		Watermark: st.gc.Watermark, Imports: len(st.imports), Rows: make(map[byte]int64, 8),
-		Pins: st.gc.Pins, Pending: len(st.pending), Due: st.gc.Changed[0], Frozen: st.frozen}
+		Pins: st.gc.Pins, Pending: len(st.pending), Due: st.gc.Changed[0], Frozen: st.frozen,
+		TotalRows: st.rows}
 	for k, n := range st.kinds {
 		sum.Rows[k] = n
 	}

@@ -164,6 +164,11 @@ func (r *Replica) Reshard(ctx context.Context,
 	case cluster.StepCheck:
 		cut, _ := r.state.Median()
 		return cut, 0, r.Confirm(ctx)
+	case cluster.StepDrain: // aborting a transaction may need another source, not frozen yet
+		if n := r.state.Stats().Pending; n > 0 {
+			err = graph.Errorf(opCarry, graph.KindConflict, "shard %d has %d prepared transactions", r.id,
+				n).WithReason(graph.ReasonLocked)
+		}
 	case cluster.StepFreeze:
 		res, err = r.Propose(ctx, func(_, epoch uint64) []byte { return shard.EncodeFreeze(term, epoch) })
 	case cluster.StepUndo:

@@ -14,11 +14,9 @@ import (
 )
 
 const (
-	// A split or merge that holds writes for longer than this in one step is cancelled. Freezing
-	// outlasts the locks of a dead coordinator; building a merge copies a shard.
-	freezeWithin     = 20 * time.Second
-	buildSplitWithin = 30 * time.Second
-	buildMergeWithin = 10 * time.Minute
+	// holdWithin is how long a split or merge may hold writes in one step before it is cancelled. It
+	// outlasts the locks of a dead coordinator.
+	holdWithin = 30 * time.Second
 
 	freezePause = 10 * time.Millisecond
 )
@@ -47,20 +45,11 @@ func (d *Driver) reshard(ctx context.Context, id string) error {
 // cancelOverdue gives up a split or merge that has held writes for too long.
 func (d *Driver) cancelOverdue(ctx context.Context, id string, why error) {
 	o, ok := d.state.Snapshot().Operator(id)
-	if !ok || !o.HoldsWrites() {
-		return
-	}
-	limit := freezeWithin
-	if o.Step == cluster.StepBuild {
-		if limit = buildSplitWithin; o.Kind == cluster.MergeShards {
-			limit = buildMergeWithin
-		}
-	}
-	if time.Since(time.UnixMilli(o.ChangedMillis)) < limit {
+	if !ok || !o.HoldsWrites() || time.Since(time.UnixMilli(o.ChangedMillis)) < holdWithin {
 		return
 	}
 	d.propose(ctx, &cluster.CancelOperator{ID: id, NowMillis: time.Now().UnixMilli(),
-		Reason: shorten(fmt.Sprintf("step %s took more than %s: %v", o.Step, limit, why))})
+		Reason: shorten(fmt.Sprintf("step %s took more than %s: %v", o.Step, holdWithin, why))})
 }
 
 // dropRetired gives up the replaced shards that nothing needs any more.
@@ -84,7 +73,7 @@ func (d *Driver) reshardStep(ctx context.Context, state *cluster.Snapshot, o *cl
 	shards := o.Sources()
 	switch o.Step {
 	case cluster.StepCheck:
-		if move := colocate(state, o); move != nil {
+		if move := colocate(state, o, d.node.Alive); move != nil {
 			d.propose(ctx, move)
 		}
 		if err := state.ReshardDelay(o); err != nil {
@@ -92,7 +81,6 @@ func (d *Driver) reshardStep(ctx context.Context, state *cluster.Snapshot, o *cl
 		}
 	case cluster.StepDrain:
 		d.node.Drain(ctx, o)
-		return nil
 	case cluster.StepBuild:
 		shards = o.Into
 	}
@@ -133,8 +121,9 @@ func (d *Driver) carryUnlocked(ctx context.Context, o *cluster.Operator, shard u
 }
 
 // colocate returns the next move that brings the second shard of a merge to the nodes of the
-// first; nil if there is none to start now.
-func colocate(state *cluster.Snapshot, merge *cluster.Operator) *cluster.StartOperator {
+// first; nil if there is none to start now. It waits for the first shard to be repaired.
+func colocate(state *cluster.Snapshot, merge *cluster.Operator,
+	alive func(node string) bool) *cluster.StartOperator {
 	open, _ := state.Operators()
 	moving := func(o *cluster.Operator) bool {
 		return slices.ContainsFunc(merge.Sources(), o.Occupies)
@@ -143,6 +132,12 @@ func colocate(state *cluster.Snapshot, merge *cluster.Operator) *cluster.StartOp
 		return nil
 	}
 	want, have := state.Map().Shard(merge.Shard).Nodes(), state.Map().Shard(merge.Other).Nodes()
+	unfit := func(node string) bool {
+		return !alive(node) || state.Policy().Role(node) != cluster.RoleActive
+	}
+	if slices.ContainsFunc(want, unfit) || len(want) < min(len(have), state.ReplicationFactor()) {
+		return nil
+	}
 	firstOnlyIn := func(a, b []string) string {
 		for _, node := range a {
 			if !slices.Contains(b, node) {

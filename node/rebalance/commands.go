@@ -22,7 +22,9 @@ func (s *Survey) Commands(nowMillis int64) []cluster.Command {
 	out, busy, free := s.forgetNodes(), map[uint64]bool{}, policy.MaxMoves
 	for _, o := range open {
 		for _, id := range o.Sources() {
-			busy[id] = busy[id] || o.Occupies(id)
+			if o.Occupies(id) {
+				busy[id] = true
+			}
 		}
 		if !o.Reshards() && s.quorate(o.Shard) { // a stuck group does not hold up the others
 			free--

@@ -63,7 +63,7 @@ func (s *Survey) nodeReports() (out []*adminv1.PlacementNode) {
 		if n.Health == placement.Up {
 			report.Bytes = new(uint64)
 			for _, r := range s.Reports[id].GetReplicas() {
-				*report.Bytes += r.GetDiskBytes()
+				*report.Bytes += s.sizeOf(r)
 			}
 		}
 		out = append(out, report)

@@ -12,6 +12,9 @@ import (
 // splitRetryMillis is the pause before a split by size that was cancelled is tried again.
 const splitRetryMillis = 10 * 60 * 1000
 
+// maxMergeSource keeps the copy of a merge well within the time for which clients retry.
+const maxMergeSource = 256 << 20
+
 // liveBytes returns the size of the rows of some shards, each on its largest replica.
 func (s *Survey) liveBytes(shards ...uint64) (total uint64) {
 	for _, id := range shards {
@@ -94,6 +97,13 @@ func (s *Survey) checkReshard(c *cluster.StartReshard) error {
 		return graph.Errorf("", graph.KindConflict,
 			"the merged shard would be larger than the split size, and would be split again").
 			WithRemedy("raise it with `cgctl rebalance set --split-size`")
+	}
+	for _, id := range o.Sources() {
+		if o.Kind == cluster.MergeShards && s.liveBytes(id) > maxMergeSource {
+			return graph.Errorf("", graph.KindConflict,
+				"shard %d is larger than %d MiB: writes would time out while it is copied", id,
+				maxMergeSource>>20)
+		}
 	}
 	return s.checkSources(o.Sources()...)
 }

@@ -72,9 +72,21 @@ func (s *Survey) Electing() bool {
 
 func (s *Survey) bytes(shard uint64) (size uint64) {
 	for _, r := range s.State.Descriptor(shard).Replicas {
-		size = max(size, s.replica(r.Node, shard).GetDiskBytes())
+		size = max(size, s.sizeOf(s.replica(r.Node, shard)))
 	}
 	return size
+}
+
+// sizeOf leaves out what a replica still shares with the other half of a split, and replicas of
+// shards that are not in the map.
+func (s *Survey) sizeOf(r *peerv1.ReplicaState) uint64 {
+	switch d := s.State.Map().Shard(r.GetShardId()); {
+	case d == nil:
+		return 0
+	case len(d.From) > 0:
+		return r.GetLiveBytes()
+	}
+	return r.GetDiskBytes()
 }
 
 func (s *Survey) node(id string) placement.Node {

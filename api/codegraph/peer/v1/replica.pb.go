@@ -28,7 +28,7 @@ type CarryStepRequest struct {
 	// Zero is the meta group.
 	ShardId uint64 `protobuf:"varint,2,opt,name=shard_id,json=shardId,proto3" json:"shard_id,omitempty"`
 	Step    string `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
-	// The operator is a split or a merge, and shard_id one of its sources or targets.
+	// The step is for the leader of shard_id, a source or target of a split or merge.
 	Reshard       bool `protobuf:"varint,4,opt,name=reshard,proto3" json:"reshard,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
