@@ -289,9 +289,8 @@ func TestRule5_6CutTransfer(t *testing.T) {
 	g.otherLeads() // the old one waits longer and longer between two attempts
 	g.start("b")
 	g.equal("b")
-	if g.up["b"].Get(theShard).Installed() == 0 {
-		t.Error("it caught up without a snapshot")
-	}
+	eventually.True(t, "the snapshot is counted",
+		func() bool { return g.up["b"].Get(theShard).Installed() > 0 })
 	var sent uint64
 	for _, m := range g.up {
 		sent += m.trans.Metrics().Bulk.BytesSent
@@ -364,7 +363,9 @@ func TestRottenSender(t *testing.T) {
 		return nil
 	})
 	g.equal("b")
-	if b := g.up["b"]; len(b.Corrupt()) > 0 || b.Get(theShard).Installed() == 0 {
+	eventually.True(t, "the snapshot is counted",
+		func() bool { return g.up["b"].Get(theShard).Installed() > 0 })
+	if b := g.up["b"]; len(b.Corrupt()) > 0 {
 		t.Errorf("corrupt: %v; %d snapshots", b.Corrupt(), b.Get(theShard).Installed())
 	}
 }
