@@ -59,18 +59,6 @@ func flipAt(t *testing.T, name string, at int64) {
 // shards named.
 func repaired(t *testing.T, nodes []*testNode, hurt *testNode, shards ...uint64) {
 	t.Helper()
-	// Replicas are replaced a few at a time, so each replacement has a time limit of its own.
-	for want := 1; want <= len(shards); want++ {
-		eventually.True(t, fmt.Sprintf("%d replicas are replaced", want), func() bool {
-			replaced := 0
-			for _, s := range shards {
-				if r := hurt.groups.Get(s); r != nil && r.Self().Incarnation >= 2 {
-					replaced++
-				}
-			}
-			return replaced >= want
-		})
-	}
 	eventually.Nil(t, "corrupt replicas are replaced", func() error {
 		if c := hurt.groups.Corrupt(); len(c) > 0 {
 			return fmt.Errorf("%d corrupt, %v", len(c), c[0].Err)
@@ -78,6 +66,12 @@ func repaired(t *testing.T, nodes []*testNode, hurt *testNode, shards ...uint64)
 		for _, n := range nodes {
 			if open, _ := n.meta.state.Snapshot().Operators(); len(open) > 0 {
 				return fmt.Errorf("%v", *open[0])
+			}
+		}
+		for _, s := range shards {
+			r := hurt.groups.Get(s)
+			if r == nil || r.Self().Incarnation < 2 {
+				return fmt.Errorf("shard %d: not replaced", s)
 			}
 		}
 		return nil
