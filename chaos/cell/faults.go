@@ -58,10 +58,7 @@ func (r *run) faults(ctx context.Context) error {
 		if err := r.rig.WaitHealthy(ctx); err != nil {
 			return err
 		}
-		// The checker requires every recorded shard at the end, and resharding retires shards.
-		if f.Kind != "reshard" {
-			r.compare(ctx) // what has gone apart may be replaced by the next fault
-		}
+		r.compare(ctx) // what has gone apart may be replaced by the next fault
 	}
 	return nil
 }

@@ -67,9 +67,5 @@ func (r *run) digests(ctx context.Context) {
 // of one index.
 func (r *run) compare(ctx context.Context) bool {
 	shards, err := r.rig.Shards(ctx, true)
-	even := err == nil && len(shards) > 0
-	for _, s := range shards {
-		even = workload.RecordDigests(r.rec, s) && even
-	}
-	return even
+	return err == nil && workload.RecordShards(r.rec, shards)
 }

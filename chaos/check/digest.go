@@ -21,7 +21,14 @@ func checkDigests(f *finding, h *history.History, cfg Config) {
 		healed = p.Index
 	}
 	compared := map[uint64]int{} // shard -> most nodes compared at one index after the heal
+	var shards []uint64          // to be compared: splits and merges retire the others
 	for _, o := range h.Seen {
+		if o.Kind == history.SeenShards && o.Index >= healed {
+			var err error
+			if shards, err = decode[[]uint64](o.Value); err != nil {
+				f.unsure("shard map on line %d: %v", o.Index, err)
+			}
+		}
 		if o.Kind != history.SeenDigest {
 			continue
 		}
@@ -50,9 +57,10 @@ func checkDigests(f *finding, h *history.History, cfg Config) {
 		compared[o.Shard] = max(compared[o.Shard], len(nodes))
 	}
 	want := max(2, cfg.Replicas)
-	var shards []uint64
-	for k := range at {
-		shards = append(shards, k.shard)
+	if len(shards) == 0 {
+		for k := range at {
+			shards = append(shards, k.shard)
+		}
 	}
 	slices.Sort(shards)
 	for _, shard := range slices.Compact(shards) {

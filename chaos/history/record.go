@@ -98,6 +98,7 @@ type Observation struct {
 // The kinds of observations that checkers know.
 const (
 	SeenDigest  = "digest"  // value: a replica's digest at an applied index, as text
+	SeenShards  = "shards"  // value: the ids in the shard map
 	SeenHalves  = "halves"  // value: check.Halves
 	SeenApplied = "applied" // value: how often a shard's log applied each operation id
 	SeenJob     = "job"     // name: a move, split or join; value: check.JobRunning and so on

@@ -137,6 +137,12 @@ func (r *Recorder) Digest(node string, shard, applied uint64, digest string) {
 	r.Observe(Observation{Kind: SeenDigest, Node: node, Shard: shard, Applied: applied, Value: value})
 }
 
+// Shards records the ids in the shard map.
+func (r *Recorder) Shards(ids []uint64) {
+	value, _ := json.Marshal(ids) // numbers always encode
+	r.Observe(Observation{Kind: SeenShards, Value: value})
+}
+
 // OpenFault is a fault that has begun.
 type OpenFault struct {
 	rec  *Recorder

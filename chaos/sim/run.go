@@ -246,11 +246,7 @@ func (w *world) final(ctx context.Context, works []*work) error {
 func (w *world) digests(ctx context.Context) error {
 	for {
 		shards, err := w.shards(ctx)
-		even := err == nil && len(shards) > 0
-		for _, s := range shards {
-			even = workload.RecordDigests(w.rec, s) && even
-		}
-		if even {
+		if err == nil && workload.RecordShards(w.rec, shards) {
 			return nil
 		}
 		if serr := sleep(ctx, 200*time.Millisecond); serr != nil {
