@@ -95,6 +95,8 @@ func (c *cluster) wantFeaturesOff() {
 	c.says(false, remedy, "search", question, "--mode=semantic")
 	c.says(false, remedy, "symbol", "Disk", "--source")
 	c.says(false, remedy, "model", "set", "builtin")
+	c.says(false, remedy, "shard", "split", "1")
+	c.says(false, remedy, "auth", "token", "create", "ops")
 }
 
 func TestRollingUpgrade(t *testing.T) {
@@ -130,6 +132,11 @@ func TestRollingUpgrade(t *testing.T) {
 	r.commit(current)
 	r.wantEqualSearches()
 	r.wantNoStaleVector()
+	r.exercise()
+
+	c.unchanged("splitting", past, func() { c.cgctl(current, "shard", "split", "1", "--wait") })
+	r.exercise()
+	c.unchanged("merging", past, func() { c.cgctl(current, "shard", "merge", "2", "3", "--wait") })
 	r.exercise()
 
 	c.restart(2, previous)
