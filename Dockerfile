@@ -8,7 +8,8 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG VERSION=unknown
-RUN --mount=type=cache,target=/root/.cache/go-build \
+ENV GOCACHE=/cache
+RUN --mount=type=cache,target=/cache \
     go build -o /out/ -tags 'grpcnotrace netgo osusergo' \
         -ldflags "-s -w -X main.version=$VERSION -linkmode external -extldflags -static" \
         ./cmd/codegraphd ./cmd/cgctl \

@@ -66,7 +66,7 @@ func (s *pinSet) count(at graph.Timestamp, change int) {
 
 func (s *pinSet) has(at graph.Timestamp) bool { return s.counts.get(at) > 0 }
 
-// within reports whether a pin lies in [from, to).
+// within reports whether there is a pin in [from, to).
 func (s *pinSet) within(from, to graph.Timestamp) bool {
 	for at := range s.counts.from(from) {
 		return at < to

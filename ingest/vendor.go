@@ -19,7 +19,7 @@ var (
 	assetDirs = lang.WordSet(`static _static assets public wwwroot third_party`)
 )
 
-// vendored reports whether a path lies in a directory of third-party code.
+// vendored reports whether a path is inside a directory of third-party code.
 func (p *Project) vendored(rel string) bool {
 	for dir := dirOf(rel); dir != ""; dir = dirOf(dir) {
 		if name := path.Base(dir); vendoredDirs[name] && (name != "vendor" || p.thirdParty(dir)) {

@@ -113,7 +113,7 @@ func (r *recoverRun) prepareTarget() (err error) {
 	return err
 }
 
-// contains reports whether an absolute path is a directory or lies below it.
+// contains reports whether an absolute path is a directory or is inside it.
 func contains(dir, path string) bool {
 	outer, err := os.Stat(dir)
 	for ; err == nil && path != filepath.Dir(path); path = filepath.Dir(path) {

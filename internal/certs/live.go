@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-// Live returns credentials that get their configuration anew for each handshake.
+// Live returns credentials that fetch the current configuration for each handshake.
 func Live(current func() *tls.Config) credentials.TransportCredentials {
 	return live{credentials.NewTLS(current()), current}
 }
