@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/read"
@@ -79,13 +80,22 @@ type impactWalk struct {
 	seeds []*read.Vertex
 	hops  []hop
 	next  []*read.Vertex
+	// aliases are the keys under which other repositories import the start symbol.
+	aliases []*read.Vertex
 }
 
 func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) error {
 	if err := w.seed(ctx, start); err != nil {
 		return err
 	}
-	level := w.seeds
+	var err error
+	if w.aliases, err = w.published(ctx, start); err != nil {
+		return err
+	}
+	for _, alias := range w.aliases {
+		w.state[alias] = asAffected
+	}
+	level := slices.Concat(w.seeds, w.aliases)
 	for depth := 1; depth <= maxDepth && len(level) > 0; depth++ {
 		w.next = nil
 		var affected, through []*read.Vertex
@@ -167,7 +177,11 @@ func (w *impactWalk) step(ctx context.Context, from []*read.Vertex, spec graph.E
 			if len(w.hops) == most {
 				return read.RowLimit(most)
 			}
-			w.hops = append(w.hops, hop{from[i], v, edges[j], depth})
+			edge := edges[j]
+			if slices.Contains(w.aliases, from[i]) {
+				edge.Resolution = graph.Heuristic
+			}
+			w.hops = append(w.hops, hop{from[i], v, edge, depth})
 			if err := w.r.Charge(hopBytes); err != nil {
 				return err
 			}
