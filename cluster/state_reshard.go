@@ -175,6 +175,15 @@ func (o *outcome) reached(shards []uint64) bool {
 	})
 }
 
+// HoldsImports reports whether new imports wait for an operator. A merge takes the first gap
+// between imports.
+func (s *Snapshot) HoldsImports(o *Operator) bool { return s.d.holdsImports(o) }
+
+func (d *data) holdsImports(o *Operator) bool {
+	return o.Kind == MergeShards &&
+		(o.HoldsWrites() || o.Step == StepCheck && d.reshardBlocker(o) == nil)
+}
+
 // admitBesideReshards delays what must not begin during a split or merge. Proposers retry.
 func (d *data) admitBesideReshards(c Command) error {
 	for _, o := range d.operators.Open {
@@ -182,9 +191,8 @@ func (d *data) admitBesideReshards(c Command) error {
 		switch c.(type) {
 		case *StartBackup:
 			held = o.HoldsWrites() || o.Reshards() && o.Step == StepUndo
-		case *OpenImport: // a merge takes the first gap between imports
-			held = o.Kind == MergeShards &&
-				(o.HoldsWrites() || o.Step == StepCheck && d.reshardBlocker(o) == nil)
+		case *OpenImport:
+			held = d.holdsImports(o)
 		}
 		if held {
 			return graph.Errorf(opApply, graph.KindUnavailable, "a %s of shard %d is in progress",

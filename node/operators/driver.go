@@ -55,6 +55,7 @@ type Driver struct {
 	mu      sync.Mutex
 	errors  map[string]string    // why an operator does not go on
 	near    map[string]time.Time // since when a new replica lags little
+	holding map[string]time.Time // since when new imports wait for a merge to start
 	corrupt map[replicaKey]corruption
 	repairs uint64 // started by this process
 
@@ -64,7 +65,8 @@ type Driver struct {
 // New makes a driver.
 func New(state *cluster.State, node Cluster, logger *slog.Logger) *Driver {
 	return &Driver{state: state, node: node, logger: logger, errors: map[string]string{},
-		near: map[string]time.Time{}, corrupt: map[replicaKey]corruption{}}
+		near: map[string]time.Time{}, holding: map[string]time.Time{},
+		corrupt: map[replicaKey]corruption{}}
 }
 
 // Run carries operators out while this node leads the meta group, until ctx ends. Each goes at its
@@ -204,6 +206,7 @@ func (d *Driver) keep(open map[string]bool) {
 	defer d.mu.Unlock()
 	maps.DeleteFunc(d.errors, func(id, _ string) bool { return !open[id] })
 	maps.DeleteFunc(d.near, func(id string, _ time.Time) bool { return !open[id] })
+	maps.DeleteFunc(d.holding, func(id string, _ time.Time) bool { return !open[id] })
 }
 
 // Troubles tells why operators do not go on, by their ids.

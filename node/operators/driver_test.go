@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 )
 
@@ -39,6 +40,28 @@ func (n *fakeNode) Carry(ctx context.Context, o *cluster.Operator, _ []string) (
 }
 
 func (*fakeNode) Applied(context.Context, *cluster.Operator) (uint64, error) { return 7, nil }
+
+func (*fakeNode) CarryIn(context.Context, *cluster.Operator, uint64) (*peerv1.CarryStepResponse,
+	error) {
+	return nil, errors.New("no leader")
+}
+
+func TestMergeThatCannotStartReleasesImports(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &fakeNode{state: newState(t, 3, 2)}
+		n.do(&cluster.Finalize{Version: cluster.LatestVersion, Members: []string{"n0", "n1", "n2"}})
+		n.do(&cluster.StartReshard{ID: "merge", Shard: 1, Other: 2, NowMillis: 1})
+		go New(n.State, n, slog.New(slog.DiscardHandler)).Run(t.Context())
+		for _, want := range []bool{true, false} {
+			time.Sleep(holdWithin * 2 / 3)
+			synctest.Wait()
+			state := n.Snapshot()
+			if o, _ := state.Operator("merge"); state.HoldsImports(o) != want {
+				t.Errorf("at step %q; want imports held: %v", o.Step, want)
+			}
+		}
+	})
+}
 
 // An operator whose group has no leader holds up no other one: with steps in rounds the second
 // replica would take more than a minute.

@@ -44,12 +44,30 @@ func (d *Driver) reshard(ctx context.Context, id string) error {
 
 // cancelOverdue gives up a split or merge that has held writes for too long.
 func (d *Driver) cancelOverdue(ctx context.Context, id string, why error) {
-	o, ok := d.state.Snapshot().Operator(id)
-	if !ok || !o.HoldsWrites() || time.Since(time.UnixMilli(o.ChangedMillis)) < holdWithin {
+	state := d.state.Snapshot()
+	o, ok := state.Operator(id)
+	if !ok || d.heldFor(state, o) < holdWithin {
 		return
 	}
 	d.propose(ctx, &cluster.CancelOperator{ID: id, NowMillis: time.Now().UnixMilli(),
 		Reason: shorten(fmt.Sprintf("step %s took more than %s: %v", o.Step, holdWithin, why))})
+}
+
+// heldFor returns how long writes or new imports have waited for the operator's current step.
+func (d *Driver) heldFor(state *cluster.Snapshot, o *cluster.Operator) time.Duration {
+	if o.HoldsWrites() {
+		return time.Since(time.UnixMilli(o.ChangedMillis))
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !state.HoldsImports(o) {
+		delete(d.holding, o.ID)
+		return 0
+	}
+	if _, ok := d.holding[o.ID]; !ok {
+		d.holding[o.ID] = time.Now()
+	}
+	return time.Since(d.holding[o.ID])
 }
 
 // dropRetired gives up the replaced shards that nothing needs any more.
