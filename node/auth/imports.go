@@ -51,12 +51,12 @@ func checkImport(c *Call, req any) error {
 func (c *Call) writableImport(id graph.Timestamp) (graph.RepoID, error) {
 	r, ok := c.guard.State.Snapshot().RepositoryOfImport(id)
 	if !ok {
-		c.guard.catchUp(c.ctx)
+		if c.guard.CatchUp(c.ctx) != nil {
+			return 0, graph.Errorf(op, graph.KindUnavailable, "this node does not know import %s yet", id)
+		}
 		r, ok = c.guard.State.Snapshot().RepositoryOfImport(id)
 	}
 	switch {
-	case !ok && c.guard.CatchUp(c.ctx) != nil:
-		return 0, graph.Errorf(op, graph.KindUnavailable, "this node does not know import %s yet", id)
 	case !ok:
 		return 0, graph.Errorf(op, graph.KindConflict, "import %s was aborted or never opened", id).
 			WithRemedy("start it again")
