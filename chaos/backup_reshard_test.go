@@ -11,7 +11,7 @@ func TestBackupAcrossSplitAndMerge(t *testing.T) {
 	location := "file://" + t.TempDir()
 	source := startManaged(t, 1, "--shards=2", "--retention=1s")
 	repo := newTree(t, "repo", 6, 3)
-	source.ingest(newTree(t, "still", 20, 8)) // outweighs the changes, so the next backup is incremental
+	source.ingest(newTree(t, "still", 20, 8)) // large, so the next backup is incremental
 	source.ingest(repo)
 	source.rows(0, openAccounts)
 	source.command(0, "full", "backup", "create", "--to", location, "--wait")

@@ -72,10 +72,7 @@ func states(g *Gossip) string {
 func sees(g *Gossip, want string) func() bool { return func() bool { return states(g) == want } }
 
 func TestGossipJoinLeaveKillReturn(t *testing.T) {
-	key, err := DeriveGossipKey([]byte("secret"), "dev")
-	if err != nil {
-		t.Fatal(err)
-	}
+	key := []byte("0123456789abcdef0123456789abcdef")
 	keyed := func(id string, join ...*Gossip) GossipOptions {
 		o := gossipOptions(id, join...)
 		o.Key = key
@@ -283,17 +280,6 @@ func TestHostileDatagrams(t *testing.T) {
 	b := openGossip(t, gossipOptions("b", a))
 	eventually(t, b, "both", sees(b, "a=alive b=alive"))
 	eventually(t, a, "both", sees(a, "a=alive b=alive"))
-}
-
-func TestDeriveGossipKey(t *testing.T) {
-	a, err := DeriveGossipKey([]byte("s"), "x")
-	b, err2 := DeriveGossipKey([]byte("s"), "y")
-	if err != nil || err2 != nil || len(a) != gossipKeyBytes || bytes.Equal(a, b) {
-		t.Fatal(a, b, err, err2)
-	}
-	if k, err := DeriveGossipKey(nil, "x"); k != nil || err != nil {
-		t.Fatal(k, err)
-	}
 }
 
 func TestLogBridge(t *testing.T) {

@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"crypto/hkdf"
-	"crypto/sha256"
 	"log/slog"
 	"net"
 	"strconv"
@@ -36,7 +34,7 @@ type GossipOptions struct {
 	// Join lists host:port of nodes to find the cluster through; names are resolved again at
 	// each attempt. The node's own address may be among them.
 	Join []string
-	// Key encrypts and authenticates gossip: 32 bytes, from DeriveGossipKey. Empty means none.
+	// Key encrypts and authenticates gossip: 32 bytes. Empty means none.
 	Key []byte
 	// OtherKeys only decrypt, while a key is being replaced.
 	OtherKeys [][]byte
@@ -50,15 +48,6 @@ type GossipOptions struct {
 	JoinInterval time.Duration
 	// Logger receives what an operator should know; nil means nobody does.
 	Logger *slog.Logger
-}
-
-// DeriveGossipKey makes a gossip key from a secret that all nodes share. An empty secret gives no
-// key.
-func DeriveGossipKey(secret []byte, clusterName string) ([]byte, error) {
-	if len(secret) == 0 {
-		return nil, nil
-	}
-	return hkdf.Key(sha256.New, secret, []byte(clusterName), "codegraph gossip 1", gossipKeyBytes)
 }
 
 func (o GossipOptions) withDefaults() GossipOptions {

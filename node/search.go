@@ -144,17 +144,13 @@ func (n *Node) searchReplica(ctx context.Context, id uint64, at graph.View, r re
 }
 
 // serveSearch answers another node's request.
-func (n *Node) serveSearch(ctx context.Context, r reads.Reader, read *peerv1.ReadRequest) (
+func (n *Node) serveSearch(ctx context.Context, r *served, read *peerv1.ReadRequest) (
 	*peerv1.ReadResponse, error) {
 	req, err := shardsearch.DecodeRequest(read.GetSearch())
 	if err != nil {
 		return nil, err
 	}
-	view, err := n.viewFromPeer(ctx, read.GetView())
-	if err != nil {
-		return nil, err
-	}
-	resp, err := n.searchReplica(ctx, read.GetShardId(), view, r, req)
+	resp, err := n.searchReplica(ctx, read.GetShardId(), r.view, r.rows, req)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ func (s *peerServer) Read(ctx context.Context, req *peerv1.ReadRequest) (
 	}
 	defer r.close()
 	if req.GetSearch() != nil {
-		return s.node.serveSearch(ctx, r.rows, req)
+		return s.node.serveSearch(ctx, r, req)
 	}
 	resp, err := reads.Answer(ctx, r.rows, r.source, req)
 	if err != nil {
@@ -52,6 +52,7 @@ type served struct {
 	rows   reads.Reader
 	source query.Source // the same, with the topology where that covers the view
 	term   uint64       // in which it was confirmed to lead, if the view is strong
+	view   graph.View
 }
 
 func (s *served) close() {
@@ -84,7 +85,7 @@ func (n *Node) openShard(ctx context.Context, req *peerv1.ReadRequest) (*served,
 		if err != nil {
 			return nil, err
 		}
-		return &served{r, &reads.Source{Reader: r, Shard: id}, r.Term()}, nil
+		return &served{r, &reads.Source{Reader: r, Shard: id}, r.Term(), view}, nil
 	}
 	state := rep.State()
 	r, err := state.View(view)
@@ -92,5 +93,5 @@ func (n *Node) openShard(ctx context.Context, req *peerv1.ReadRequest) (*served,
 		return nil, err
 	}
 	rows := &reads.Source{Reader: r, Shard: id}
-	return &served{rows: r, source: n.servers.shape.OverShard(rows, id, state, view)}, nil
+	return &served{rows: r, view: view, source: n.servers.shape.OverShard(rows, id, state, view)}, nil
 }

@@ -64,7 +64,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// sync notifies running pods of their deletion and returns the new ones, each bound to its own host.
+// sync stops deleted pods and returns the new ones, each bound to its own host.
 func (k *kubelet) sync(seen map[string]bool) (added []*sandbox) {
 	pods, _ := k.pods() // the next round retries
 	k.mu.Lock()

@@ -83,10 +83,7 @@ type Search struct {
 }
 
 // LocalClientsOnly reports whether the client port is bound to loopback.
-func (o *Options) LocalClientsOnly() bool {
-	host, _, err := net.SplitHostPort(o.ListenClient)
-	return err == nil && loopback(host)
-}
+func (o *Options) LocalClientsOnly() bool { return Loopback(o.ListenClient) }
 
 // Place is where a node lives.
 type Place struct {
