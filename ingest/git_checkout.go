@@ -39,9 +39,10 @@ func originID(remote, prefix string) string {
 
 // SwitchedFrom reports whether the working tree is on a branch and had the commit of a revision
 // checked out before. Going back from there is deliberate, unlike ingesting an outdated clone.
+// A commit in the history of HEAD does not count: the tree has only moved forward from it.
 func (p *Project) SwitchedFrom(ctx context.Context, revision string) bool {
 	commit, _, _ := strings.Cut(revision, "-dirty.")
-	if p.git == nil {
+	if p.git == nil || slices.Contains(p.Commits, commit) {
 		return false
 	}
 	if _, err := p.git.run(ctx, "symbolic-ref", "-q", "HEAD"); err != nil {

@@ -60,6 +60,18 @@ func TestSwitchedFrom(t *testing.T) {
 	}
 }
 
+func TestCommitIsNoSwitch(t *testing.T) {
+	root := committed(t, map[string]string{"a.py": ""})
+	parent := runGit(t, root, "rev-parse", "HEAD")
+	runGit(t, root, "commit", "--allow-empty", "-qm", "two")
+	p := discover(t, root)
+	for _, revision := range []string{parent, parent + "-dirty.1", p.Commit} {
+		if p.SwitchedFrom(t.Context(), revision) {
+			t.Errorf("%s is in the history of HEAD, but counts as a switch", revision)
+		}
+	}
+}
+
 func TestSparseCheckout(t *testing.T) {
 	root := committed(t, map[string]string{"in/a.py": "", "out/b.py": ""})
 	runGit(t, root, "sparse-checkout", "set", "in")
