@@ -214,9 +214,7 @@ func (a *app) callersCommand() *cobra.Command {
 					return err
 				}
 				if direct {
-					resp.Relations = slices.DeleteFunc(resp.Relations, func(r *queryv1.Relation) bool {
-						return r.GetEdge().GetResolution() == graph.Dynamic.String()
-					})
+					return a.directCallers(resp)
 				}
 				return a.related(resp, "caller", func() *table {
 					return relationTable(resp.GetRelations())
@@ -226,6 +224,25 @@ func (a *app) callersCommand() *cobra.Command {
 	read.registerRepo(cmd)
 	cmd.Flags().BoolVar(&direct, "direct", false, "leave out calls whose resolution is dynamic")
 	return cmd
+}
+
+// directCallers shows the callers whose resolution is not dynamic. The server has applied --limit
+// to callers of both kinds.
+func (a *app) directCallers(resp *queryv1.CallersResponse) error {
+	received := len(resp.GetRelations())
+	resp.Relations = slices.DeleteFunc(resp.Relations, func(r *queryv1.Relation) bool {
+		return r.GetEdge().GetResolution() == graph.Dynamic.String()
+	})
+	a.subject(resp.GetSymbol())
+	if err := a.print(resp, func() *table { return relationTable(resp.GetRelations()) }); err != nil {
+		return err
+	}
+	err := a.filteredTrailer(len(resp.GetRelations()), received, "caller", resp.GetTrailer())
+	cutByLimit := func(g *queryv1.Gap) bool { return a.asked(g, received) }
+	if slices.ContainsFunc(resp.GetTrailer().GetGaps(), cutByLimit) {
+		a.note("there may be more direct callers: --limit also counts dynamic calls; raise it")
+	}
+	return err
 }
 
 func (a *app) calleesCommand() *cobra.Command {

@@ -28,6 +28,7 @@ type fakeNode struct {
 	params  map[string]*queryv1.Value // of the last query
 	options *queryv1.ReadOptions      // of the last read
 	behind  []string
+	callers *queryv1.CallersResponse // replaces the canned answer
 }
 
 // timestamp is 2026-01-02T03:04:05.678Z.
@@ -107,6 +108,9 @@ func (n *fakeNode) GetSymbol(_ context.Context, r *queryv1.GetSymbolRequest) (
 func (n *fakeNode) Callers(_ context.Context, r *queryv1.CallersRequest) (*queryv1.CallersResponse,
 	error) {
 	s, err := n.resolve(r.GetRef(), r.GetOptions())
+	if n.callers != nil {
+		return n.callers, err
+	}
 	resp := &queryv1.CallersResponse{Symbol: s, Trailer: trailer()}
 	if s == open {
 		resp.Relations = []*queryv1.Relation{{Symbol: run, Edge: call, Depth: 1}}

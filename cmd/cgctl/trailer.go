@@ -13,6 +13,11 @@ import (
 // trailer says on stderr how complete an answer is, and fails with errPartial if it is cut
 // otherwise than by --limit.
 func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {
+	return a.filteredTrailer(count, count, noun, t)
+}
+
+// filteredTrailer is trailer for an answer of which only count of the received rows are shown.
+func (a *app) filteredTrailer(count, received int, noun string, t *queryv1.Trailer) error {
 	if t == nil {
 		return nil
 	}
@@ -41,7 +46,7 @@ func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {
 	var err error
 	for _, g := range t.GetGaps() {
 		a.note("gap: %s", gapText(g))
-		if g.GetPartial() && !a.asked(g, count) {
+		if g.GetPartial() && !a.asked(g, received) {
 			err = errPartial
 		}
 	}
