@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
@@ -245,7 +246,8 @@ func (a *app) dial(ctx context.Context) (c *codegraph.Client, closed func(), err
 
 func (a *app) clientOptions(target namedContext) codegraph.Options {
 	opts := codegraph.Options{Addresses: target.Addresses, TLSCA: target.TLSCA,
-		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name)}
+		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name),
+		DialOptions: []grpc.DialOption{grpc.WithChainUnaryInterceptor(captureHeader())}}
 	a.addCredentials(&opts, target.login)
 	if opts.TLSCA == "" && opts.TLSCert == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
 		opts.TLS = &tls.Config{MinVersion: tls.VersionTLS13}

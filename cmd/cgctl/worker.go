@@ -51,17 +51,6 @@ func (w *worker) run(ctx context.Context, idle time.Duration) error {
 	return nil
 }
 
-// removeOrphans removes the clones of repositories that were deleted.
-func (w *worker) removeOrphans(ctx context.Context) {
-	resp, err := w.client.Sources(ctx, "")
-	if err != nil {
-		return // the next idle round tries again
-	}
-	if err := w.cache.Retain(texts(resp.GetSources(), (*adminv1.Source).GetUrl)); err != nil {
-		w.app.note("cannot remove the clone of a deleted repository: %v", err)
-	}
-}
-
 func pause(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():

@@ -4,6 +4,9 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/cluster/jobs"
@@ -13,6 +16,10 @@ import (
 // leaseWait is how long a worker's request waits for a job. It is short, so that a node that stops
 // is not held up by workers that have nothing to do.
 const leaseWait = 2 * time.Second
+
+// freshHeader is the response header that marks a list of sources as up to date. Workers of cgctl
+// remove clones only on the basis of such a list.
+const freshHeader = "codegraph-fresh"
 
 // Server implements JobService.
 type Server struct {
@@ -50,11 +57,13 @@ func (s *Server) AddJob(ctx context.Context, req *adminv1.AddJobRequest) (
 }
 
 // ListSources implements JobService. It tells what was acknowledged before the call; while the meta
-// group has no leader, what this node knows.
+// group has no leader, what this node knows. Only the former has freshHeader.
 func (s *Server) ListSources(ctx context.Context, req *adminv1.ListSourcesRequest) (
 	*adminv1.ListSourcesResponse, error) {
 	fresh, cancel := context.WithTimeout(ctx, time.Second)
-	_ = s.Fresh(fresh)
+	if s.Fresh(fresh) == nil {
+		_ = grpc.SetHeader(ctx, metadata.Pairs(freshHeader, "true")) // without it, clones are kept
+	}
 	cancel()
 	resp := &adminv1.ListSourcesResponse{}
 	for _, src := range s.State.Snapshot().Jobs().Sources {
