@@ -49,14 +49,14 @@ func (p *Project) pythonPackages() {
 
 // pythonName reads the name out of a manifest.
 func (p *Project) pythonName(file string) string {
-	data, ok := p.readManifest(file)
-	if !ok {
-		return ""
-	}
 	if path.Base(file) == "pyproject.toml" {
 		doc := p.readTOML(file)
 		names := append(stringsAt(doc, "project", "name"), stringsAt(doc, "tool", "poetry", "name")...)
 		return lang.DistributionName(cmp.Or(names...))
+	}
+	data, ok := p.readManifest(file)
+	if !ok {
+		return ""
 	}
 	if path.Base(file) == "setup.py" {
 		if m := setupName.FindSubmatch(data); m != nil {
