@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
@@ -13,9 +14,16 @@ import (
 // freshHeader is the response header with which node/jobs marks a list of sources as up to date.
 const freshHeader = "codegraph-fresh"
 
+// removeOrphansEvery is the shortest time between two listings of the sources by one worker.
+const removeOrphansEvery = 30 * time.Second
+
 // removeOrphans removes the clones of repositories that were deleted. A list that is not marked as
 // fresh may lack live sources, so it removes nothing.
 func (w *worker) removeOrphans(ctx context.Context) {
+	if time.Since(w.listed) < removeOrphansEvery || w.cache.Empty() {
+		return
+	}
+	w.listed = time.Now()
 	var header metadata.MD
 	resp, err := w.client.Sources(context.WithValue(ctx, headerKey{}, &header), "")
 	if err != nil || !slices.Contains(header.Get(freshHeader), "true") {

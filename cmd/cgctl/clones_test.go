@@ -82,3 +82,13 @@ func TestOnlyFreshListRemovesClones(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleWorkerListsRarely(t *testing.T) {
+	full, _ := cacheWithClone(t)
+	for cache, want := range map[string]int32{t.TempDir(): 0, full: 1} {
+		j := &idleJobs{}
+		if j.work(t, cache); j.lists.Load() != want {
+			t.Errorf("%d listings in five rounds, want %d", j.lists.Load(), want)
+		}
+	}
+}

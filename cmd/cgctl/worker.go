@@ -25,6 +25,7 @@ type worker struct {
 	cache  *checkout.Cache
 	id     string
 	host   string
+	listed time.Time // when removeOrphans last asked for the sources
 }
 
 const lookAgain = time.Second // while something is in the way

@@ -26,10 +26,16 @@ func cleanClones(ctx context.Context, opts *settings.Options, sources func() ([]
 		}
 		root := filepath.Join(opts.DataDir, "workers")
 		caches, _ := os.ReadDir(root) // missing until the first job
+		if len(caches) == 0 {
+			continue
+		}
+		urls, known := sources()
+		if !known {
+			continue
+		}
 		for _, entry := range caches {
 			dir := filepath.Join(root, entry.Name())
-			urls, known := sources()
-			if !known || filepath.Ext(dir) != "" || len(checkout.Orphans(dir, urls)) == 0 {
+			if filepath.Ext(dir) != "" || len(checkout.Orphans(dir, urls)) == 0 {
 				continue
 			}
 			if cache, err := checkout.Open(dir, checkout.Options{}); err == nil {

@@ -37,6 +37,9 @@ func Orphans(dir string, urls []string) (paths []string) {
 	return paths
 }
 
+// Empty reports whether the cache has no clones.
+func (c *Cache) Empty() bool { return len(Orphans(c.dir, nil)) == 0 }
+
 // Retain removes the clones of all other URLs.
 func (c *Cache) Retain(urls []string) (err error) {
 	for _, path := range Orphans(c.dir, urls) {
