@@ -279,7 +279,7 @@ func fieldKind(m *tables.Member) graph.VertexKind {
 func (r *resolver) assignedFields(x int, k *tables.Class, seen map[string]bool) {
 	t := r.t
 	body := t.Child(x, lang.FBody)
-	if !tables.Scripted(r.m.Path) {
+	if !r.m.Scripted {
 		return
 	}
 	for n := body; body != 0 && n < t.Next(body); n++ {

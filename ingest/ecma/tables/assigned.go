@@ -79,7 +79,7 @@ func (f *Function) prototype(m *Module, name string) *Class {
 
 // constructs gives a function a class if it sets fields on this.
 func (s *scanner) constructs(d *Decl, fn Place) {
-	if !Scripted(s.m.Path) || !IsCallable(fn.Kind()) {
+	if !s.m.Scripted || !IsCallable(fn.Kind()) {
 		return
 	}
 	k := NewClass(s.m, d.Name, graph.Class)

@@ -84,7 +84,7 @@ func (c *Class) method(x Place, m *Member) {
 		m.Func = &Function{Signatures: []Place{x}}
 	}
 	c.add(m)
-	if Scripted(c.Module.Path) {
+	if c.Module.Scripted {
 		c.assignedFields(x.Child(lang.FBody))
 	}
 }

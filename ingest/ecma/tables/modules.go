@@ -23,7 +23,7 @@ var sources = map[string][]string{
 func (a *Tables) resolveModule(m *Module, spec string) Target {
 	dir := path.Dir(m.Path)
 	if strings.HasPrefix(spec, ".") {
-		if to := a.tryFile(path.Join(dir, spec), Scripted(m.Path)); to != nil {
+		if to := a.tryFile(path.Join(dir, spec), m.Scripted); to != nil {
 			return Target{Module: to, Symbol: to.Symbol}
 		}
 		return Target{}

@@ -21,6 +21,8 @@ type Module struct {
 	Classes map[uint32]*Class // those that others can reach, by where they start
 	isolate bool              // it imports or exports something: its names are its own
 	Beyond  string            // declare module "x": what is not declared may be in x itself
+
+	Scripted bool // it is JavaScript, which needs no declaration of fields
 }
 
 func newModule(p string) *Module {

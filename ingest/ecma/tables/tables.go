@@ -38,6 +38,7 @@ func (a *Tables) Scan(ctx context.Context, p *lang.Parser, f *lang.File) (lang.R
 		return lang.Result{}, err
 	}
 	m := newModule(f.Path)
+	m.Scripted = f.Language == "javascript"
 	m.Imports = specifiers(t)
 	m.keep(t)
 	a.mu.Lock()
@@ -48,7 +49,7 @@ func (a *Tables) Scan(ctx context.Context, p *lang.Parser, f *lang.File) (lang.R
 
 // keep takes over what others may ask of a tree.
 func (m *Module) keep(t *lang.Tree) {
-	m.src = NewSource(prune(t, Scripted(m.Path)), m)
+	m.src = NewSource(prune(t, m.Scripted), m)
 	s := &scanner{t: m.src.Tree, m: m, sc: m.Top}
 	s.block(lang.Root, false)
 }
@@ -96,7 +97,7 @@ func (a *Tables) share(m *Module) {
 			continue
 		}
 		a.ambient[spec] = &Module{Path: m.Path, Symbol: d.Space, Top: d.Inside, src: m.src, Beyond: spec,
-			Classes: m.Classes, Linked: m.Linked}
+			Classes: m.Classes, Linked: m.Linked, Scripted: m.Scripted}
 	}
 }
 
@@ -129,13 +130,4 @@ func isTest(p string) bool {
 	return strings.Contains(base, ".test.") || strings.Contains(base, ".spec.") ||
 		strings.Contains("/"+p, "/__tests__/") || strings.Contains("/"+p, "/test/") ||
 		strings.Contains("/"+p, "/tests/")
-}
-
-// Scripted tells whether a file's language needs no declaration of fields.
-func Scripted(p string) bool {
-	switch path.Ext(p) {
-	case ".js", ".jsx", ".mjs", ".cjs", "":
-		return true
-	}
-	return false
 }
