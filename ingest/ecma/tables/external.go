@@ -20,8 +20,18 @@ var (
 )
 
 // External reports whether there is evidence that a specifier is outside the tree: it names a
-// module of the runtime, a dependency, or a module that the tree declares as ambient.
+// module of the runtime, a dependency, or a module that the tree declares as ambient. It must not
+// be called before Link, because results are cached.
 func (a *Tables) External(spec string) bool {
+	if cached, ok := a.external.Load(spec); ok {
+		return cached.(bool)
+	}
+	external := a.isExternal(spec)
+	a.external.Store(spec, external)
+	return external
+}
+
+func (a *Tables) isExternal(spec string) bool {
 	pkg, _ := splitSpecifier(spec)
 	if pkg == "node" || spec == LibModule || a.ambient[spec] != nil ||
 		runtimeScheme.MatchString(spec) {

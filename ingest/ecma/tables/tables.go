@@ -23,6 +23,8 @@ type Tables struct {
 	Lib     *Module
 	global  *Scope             // names that all files see
 	ambient map[string]*Module // declare module "x"
+
+	external sync.Map // the results of External, by specifier
 }
 
 // New returns empty tables.
