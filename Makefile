@@ -125,7 +125,7 @@ lint-new: ## golangci-lint and mypy --strict on files added since the first rele
 generate: tools ## regenerate protobuf code, the schema and reference pages, THIRD_PARTY_NOTICES
 	$(BUF) generate
 	$(BUF) generate --template buf.gen.vt.yaml --path api/codegraph/write --path api/codegraph/query \
-		--path api/codegraph/peer/v1/raft.proto
+		--path api/codegraph/peer/v1/raft.proto --exclude-path api/codegraph/query/v1/analysis.proto
 	go generate ./...
 	go run ./internal/schemadoc -out docs/SCHEMA.md
 	go run ./internal/stdapi -out ingest/golang/std.gz

@@ -59,6 +59,7 @@ var policies = map[string]policy{
 	queryAPI + "SearchService/Search":       {level: reader},
 	queryAPI + "SearchService/GetSource":    {level: reader},
 	queryAPI + "VertexService/GetVertices":  {level: reader},
+	queryAPI + "AnalysisService/":           {level: reader},
 
 	writeAPI + "WriteService/Mutate":     {level: graphWriter, check: auditDeletes},
 	writeAPI + "WriteService/MutateMany": {level: graphWriter, check: auditDeletes},
