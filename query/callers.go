@@ -11,34 +11,42 @@ import (
 )
 
 // indirectCallers adds to the direct hops the calls that may reach v under another key: those of
-// its public names, which are heuristic, and those of the methods it overrides, which are dynamic.
+// other repositories, which are heuristic, and those of the methods it overrides, which are dynamic.
 func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
-	aliases, err := c.published(ctx, v)
+	bases, err := c.overridden(ctx, v)
 	if err != nil {
 		return hops, err
 	}
-	bases, err := c.overridden(ctx, v)
-	if err != nil || len(aliases)+len(bases) == 0 {
-		return hops, err
-	}
+	spec, most := callersSpec(v), c.r.Limits().MaxRows
 	listed := map[*read.Vertex]bool{v: true} // its own call of a base is a call of super
 	for i := range hops {
 		listed[hops[i].to] = true
 	}
-	targets, most := slices.Concat(aliases, bases), c.r.Limits().MaxRows
-	err = c.r.Expand(ctx, targets, callersSpec(v), func(i int, edges []graph.HalfEdge) error {
+	add := func(h hop) error {
+		if listed[h.to] {
+			return nil
+		}
+		if len(hops) == most {
+			return read.RowLimit(most)
+		}
+		if listed[h.to] = true; h.from != v {
+			h.edge.Resolution = graph.Dynamic
+		}
+		hops = append(hops, h)
+		return nil
+	}
+	linked, err := c.linkedTo(ctx, append([]*read.Vertex{v}, bases...), spec.Types)
+	for i := 0; i < len(linked) && err == nil; i++ {
+		err = add(linked[i])
+	}
+	if err != nil {
+		return hops, err
+	}
+	err = c.r.Expand(ctx, bases, spec, func(i int, edges []graph.HalfEdge) error {
 		for _, e := range edges {
-			caller := c.r.Vertex(e.Other)
-			if listed[caller] {
-				continue
+			if err := add(hop{from: bases[i], to: c.r.Vertex(e.Other), edge: e, depth: 1}); err != nil {
+				return err
 			}
-			if len(hops) == most {
-				return read.RowLimit(most)
-			}
-			if listed[caller], e.Resolution = true, graph.Dynamic; i < len(aliases) {
-				e.Resolution = graph.Heuristic
-			}
-			hops = append(hops, hop{targets[i], caller, e, 1})
 		}
 		return nil
 	})
@@ -102,7 +110,7 @@ func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	err := c.r.Expand(ctx, []*read.Vertex{name}, spec, func(_ int, edges []graph.HalfEdge) error {
 		for _, e := range edges {
 			if n += uint64(max(e.Count, 1)); len(hops) < examined {
-				hops = append(hops, hop{name, c.r.Vertex(e.Other), e, 1})
+				hops = append(hops, hop{from: name, to: c.r.Vertex(e.Other), edge: e, depth: 1})
 				callers = append(callers, c.r.Vertex(e.Other))
 			}
 		}

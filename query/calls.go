@@ -132,12 +132,21 @@ func (c *call) oneHop(ctx context.Context, v *read.Vertex, spec graph.ExpandSpec
 			if len(hops) == most {
 				return read.RowLimit(most)
 			}
-			hops = append(hops, hop{v, c.r.Vertex(edges[i].Other), edges[i], 1})
+			hops = append(hops, hop{from: v, to: c.r.Vertex(edges[i].Other), edge: edges[i], depth: 1})
 		}
 		return nil
 	})
+	if bound == nil {
+		bound = c.linkTargets(ctx, hops)
+	}
 	if bound == nil && indirect {
 		hops, bound = c.indirectCallers(ctx, v, hops)
+	} else if bound == nil && spec.In {
+		var linked []hop
+		linked, bound = c.linkedTo(ctx, []*read.Vertex{v}, spec.Types)
+		if hops = append(hops, linked...); len(hops) > most {
+			hops, bound = hops[:most], read.RowLimit(most)
+		}
 	}
 	if err := c.cut(ctx, bound); err != nil {
 		return nil, err
@@ -150,6 +159,15 @@ type hop struct {
 	from, to *read.Vertex
 	edge     graph.HalfEdge
 	depth    int
+	stored   read.EdgeID // the edge that an incoming link across repositories stands for, or zero
+}
+
+// incoming returns the stored edge of a hop against the direction of edges.
+func (h *hop) incoming() read.EdgeID {
+	if h.stored.Src != nil {
+		return h.stored
+	}
+	return read.EdgeID{Src: h.to, Type: h.edge.Type, Dst: h.from}
 }
 
 // relate turns hops into relations: it fetches the symbols and the places of edges that were
@@ -185,8 +203,7 @@ func (c *call) relate(ctx context.Context, hops []hop) ([]Relation, error) {
 		h := &hops[i]
 		e := read.MakeEdge(h.from.Props, &h.edge)
 		if !h.edge.Out {
-			e.Sites = read.Places(h.to.Props, sites[read.EdgeID{Src: h.to, Type: h.edge.Type,
-				Dst: h.from}])
+			e.Sites = read.Places(h.to.Props, sites[h.incoming()])
 		}
 		out[i] = Relation{Symbol: c.r.Symbol(h.to), Edge: e, Depth: h.depth}
 	}
@@ -199,7 +216,7 @@ func (c *call) inSites(ctx context.Context, hops []hop) (map[read.EdgeID]*graph.
 	var ids []read.EdgeID
 	for i := range hops {
 		if h := &hops[i]; !h.edge.Out {
-			ids = append(ids, read.EdgeID{Src: h.to, Type: h.edge.Type, Dst: h.from})
+			ids = append(ids, h.incoming())
 		}
 	}
 	return c.r.Sites(ctx, ids)

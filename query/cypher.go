@@ -104,6 +104,7 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	}
 	c, ctx := e.begin(ctx)
 	defer c.cancel()
+	c.constant = !readsGraph(q)
 	if q.Explain {
 		return c.end(""), explainTo(sink, q)
 	}

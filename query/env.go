@@ -84,6 +84,8 @@ type Env struct {
 	Statistics *statistics.Graph
 	// Plans keeps plans; nil: each query is planned anew.
 	Plans *Plans
+	// InvolvedOnly limits the revisions of a trailer to the repositories involved in its answer.
+	InvolvedOnly bool
 	// Plain plans without what makes queries fast, for tests that compare the rows.
 	Plain bool
 }
@@ -144,6 +146,9 @@ type call struct {
 	r      *read.Reader
 	gaps   []Gap
 	cancel context.CancelFunc // ends the deadline and closes the reader
+	flows  *flows             // made on first use
+	// constant is set if the answer does not depend on the graph.
+	constant bool
 }
 
 // begin starts a question: it gets a reader of its own and the deadline.
@@ -152,6 +157,9 @@ func (e *Env) begin(ctx context.Context) (*call, context.Context) {
 }
 
 func (e *Env) beginWith(ctx context.Context, r *read.Reader) (*call, context.Context) {
+	if e.InvolvedOnly {
+		r.Shown = map[string]bool{}
+	}
 	if ends, ok := ctx.Deadline(); ok && time.Until(ends) <= r.Limits().Deadline {
 		return &call{env: e, r: r, cancel: r.Close}, ctx
 	}
@@ -209,11 +217,11 @@ func boundText(err error) string {
 func (c *call) end(repo string) *Trailer {
 	c.cancel()
 	snap := c.env.Snapshot
-	t := &Trailer{Timestamp: snap.Timestamp, Token: snap.Token, Revisions: snap.Revisions,
+	t := &Trailer{Timestamp: snap.Timestamp, Token: snap.Token, Revisions: c.involved(repo),
 		Cost: c.r.Cost()}
 	for i := range snap.Revisions {
 		rev := &snap.Revisions[i]
-		if repo == "" || rev.Name == repo {
+		if !c.constant && (repo == "" || rev.Name == repo) {
 			c.gap(GapSkippedFiles, rev.Skipped+rev.Partial, false,
 				"%s: %d files skipped, %d partially parsed", rev.Name, rev.Skipped, rev.Partial)
 		}

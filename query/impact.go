@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/read"
@@ -80,22 +79,13 @@ type impactWalk struct {
 	seeds []*read.Vertex
 	hops  []hop
 	next  []*read.Vertex
-	// aliases are the keys under which other repositories import the start symbol.
-	aliases []*read.Vertex
 }
 
 func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) error {
 	if err := w.seed(ctx, start); err != nil {
 		return err
 	}
-	var err error
-	if w.aliases, err = w.published(ctx, start); err != nil {
-		return err
-	}
-	for _, alias := range w.aliases {
-		w.state[alias] = asAffected
-	}
-	level := slices.Concat(w.seeds, w.aliases)
+	level := w.seeds
 	for depth := 1; depth <= maxDepth && len(level) > 0; depth++ {
 		w.next = nil
 		var affected, through []*read.Vertex
@@ -121,6 +111,12 @@ func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) 
 			if err := w.step(ctx, s.from, s.spec, s.as, depth); err != nil {
 				return err
 			}
+		}
+		if err := w.cross(ctx, affected, dependence, depth); err != nil {
+			return err
+		}
+		if err := w.cross(ctx, through, dispatch, depth); err != nil {
+			return err
 		}
 		level = w.next
 	}
@@ -155,39 +151,49 @@ func (w *impactWalk) seed(ctx context.Context, start *read.Vertex) error {
 }
 
 // hopBytes is about what a walk keeps per vertex.
-const hopBytes = 160
+const hopBytes = 184
 
 // step follows the edges of one kind from one level. A vertex is listed when it is reached first;
 // one reached by dispatch is walked again when it turns out to be affected itself.
 func (w *impactWalk) step(ctx context.Context, from []*read.Vertex, spec graph.ExpandSpec, as reach,
 	depth int) error {
-	most := w.r.Limits().MaxRows
 	return w.r.Expand(ctx, from, spec, func(i int, edges []graph.HalfEdge) error {
-		for j := range edges {
-			v := w.r.Vertex(edges[j].Other)
-			had := w.state[v]
-			if had >= as {
-				continue
-			}
-			w.state[v] = as
-			w.next = append(w.next, v)
-			if had != 0 {
-				continue
-			}
-			if len(w.hops) == most {
-				return read.RowLimit(most)
-			}
-			edge := edges[j]
-			if slices.Contains(w.aliases, from[i]) {
-				edge.Resolution = graph.Heuristic
-			}
-			w.hops = append(w.hops, hop{from[i], v, edge, depth})
-			if err := w.r.Charge(hopBytes); err != nil {
+		for _, e := range edges {
+			h := hop{from: from[i], to: w.r.Vertex(e.Other), edge: e, depth: depth}
+			if err := w.visit(h, as); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+}
+
+// cross follows the links from other repositories to one level.
+func (w *impactWalk) cross(ctx context.Context, from []*read.Vertex, types graph.EdgeSet,
+	depth int) error {
+	linked, err := w.linkedTo(ctx, from, types)
+	for i := 0; i < len(linked) && err == nil; i++ {
+		linked[i].depth = depth
+		err = w.visit(linked[i], asAffected)
+	}
+	return err
+}
+
+func (w *impactWalk) visit(h hop, as reach) error {
+	had := w.state[h.to]
+	if had >= as {
+		return nil
+	}
+	w.state[h.to] = as
+	w.next = append(w.next, h.to)
+	if had != 0 {
+		return nil
+	}
+	if most := w.r.Limits().MaxRows; len(w.hops) == most {
+		return read.RowLimit(most)
+	}
+	w.hops = append(w.hops, h)
+	return w.r.Charge(hopBytes)
 }
 
 // unresolved adds the gap for calls spelled like the symbol or one of those it affects.

@@ -10,28 +10,125 @@ import (
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
-// published returns the external symbols under which other repositories may call v. An importer
-// knows a package and a name but not the defining file, so its key differs from that of the
-// definition. Joining them here holds in any order of ingest and follows a definition that moves.
-func (c *call) published(ctx context.Context, v *read.Vertex) ([]*read.Vertex, error) {
-	if v.Props.Path == "" || repositoryPrivate(v.Props) {
-		return nil, nil
-	}
-	var out []*read.Vertex
-	for _, s := range publicNames(v.Props.Symbol()) {
-		if alias := c.r.Vertex(graph.IDOf(s.String())); alias != v && !slices.Contains(out, alias) {
-			out = append(out, alias)
+// alias is an external symbol under which other repositories refer to a definition.
+type alias struct{ of, as *read.Vertex }
+
+// published returns the aliases of vs, whose properties are fetched. An importer knows a package
+// and a name but not the defining file, so its key differs from that of the definition. Joining
+// them here holds in any order of ingest and follows a definition that moves.
+func (c *call) published(ctx context.Context, vs []*read.Vertex) ([]alias, error) {
+	var out []alias
+	var names []*read.Vertex
+	for _, v := range vs {
+		for _, id := range publicIDs(v.Props) {
+			names = append(names, c.r.Vertex(id))
+			out = append(out, alias{v, c.r.Vertex(id)})
 		}
 	}
-	if len(out) == 0 {
-		return nil, nil
-	}
-	if err := c.r.Fetch(ctx, out, false); err != nil {
+	if err := c.r.Fetch(ctx, names, false); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(out, func(alias *read.Vertex) bool {
-		return alias.Props.Kind != graph.ExternalSymbol
+	return slices.DeleteFunc(out, func(a alias) bool {
+		return a.as.Props.Kind != graph.ExternalSymbol
 	}), nil
+}
+
+// publicIDs returns the ids that importers may give a definition, other than its own.
+func publicIDs(v *graph.Vertex) []graph.VertexID {
+	if v == nil || v.Path == "" || repositoryPrivate(v) {
+		return nil
+	}
+	var out []graph.VertexID
+	for _, s := range publicNames(v.Symbol()) {
+		// A call does not tell whether it names a function, a class or a variable.
+		last := &s.Descriptors[len(s.Descriptors)-1]
+		for _, last.Kind = range []graph.DescriptorKind{graph.MethodDesc, graph.TypeDesc,
+			graph.TermDesc} {
+			if id := graph.IDOf(s.String()); id != v.ID && !slices.Contains(out, id) {
+				out = append(out, id)
+			}
+		}
+	}
+	return out
+}
+
+// linkedTo returns the edges of some types that reach vs from other repositories without naming
+// their keys: through an alias, or as calls on a value that a library returned.
+func (c *call) linkedTo(ctx context.Context, vs []*read.Vertex, types graph.EdgeSet) ([]hop,
+	error) {
+	if err := c.r.Fetch(ctx, vs, false); err != nil {
+		return nil, err
+	}
+	aliases, err := c.published(ctx, vs)
+	if err != nil {
+		return nil, err
+	}
+	names := make([]*read.Vertex, len(aliases))
+	for i, a := range aliases {
+		names[i] = a.as
+	}
+	var hops []hop
+	spec := graph.ExpandSpec{In: true, Types: types}
+	err = c.r.Expand(ctx, names, spec, func(i int, edges []graph.HalfEdge) error {
+		for _, e := range edges {
+			e.Resolution = graph.Heuristic
+			hops = append(hops, hop{from: aliases[i].of, to: c.r.Vertex(e.Other), edge: e, depth: 1,
+				stored: read.EdgeID{Src: c.r.Vertex(e.Other), Type: e.Type, Dst: names[i]}})
+		}
+		return c.r.Charge(int64(len(edges)) * hopBytes)
+	})
+	if err != nil || types != 0 && !types.Has(graph.Calls) {
+		return hops, err
+	}
+	returned, err := c.callsOnReturned(ctx, vs)
+	return append(hops, returned...), err
+}
+
+// linkTargets redirects outgoing hops from an alias to its definition, if it has exactly one.
+func (c *call) linkTargets(ctx context.Context, hops []hop) error {
+	if len(c.env.Snapshot.Revisions) < 2 {
+		return nil
+	}
+	for i := range hops {
+		h := &hops[i]
+		if !h.edge.Out {
+			continue
+		}
+		if h.to.Props == nil {
+			if err := c.r.Fetch(ctx, reached(hops[i:]), false); err != nil {
+				return err
+			}
+		}
+		if h.to.Props.Kind != graph.ExternalSymbol || h.to.Props.Symbol().Manager == graph.ManagerGo {
+			continue
+		}
+		var found []*read.Vertex
+		spec := &graph.ScanSpec{Index: graph.IndexName, Value: h.to.Props.Name}
+		err := c.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
+			for _, v := range batch {
+				if slices.Contains(publicIDs(v.Props), h.to.ID) {
+					found = append(found, v)
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if len(found) == 1 {
+			h.to, h.edge.Other, h.edge.Resolution = found[0], found[0].ID, graph.Heuristic
+		}
+	}
+	return nil
+}
+
+// reached returns the vertices that hops lead to.
+func reached(hops []hop) []*read.Vertex {
+	out := make([]*read.Vertex, len(hops))
+	for i := range hops {
+		out[i] = hops[i].to
+	}
+	return out
 }
 
 // publicNames returns the symbols that importers give a definition: in its own module, and in each
@@ -59,7 +156,7 @@ func publicNames(s graph.Symbol) []graph.Symbol {
 		out = append(out, alias)
 	}
 	switch {
-	case s.Manager == graph.ManagerMaven:
+	case s.Manager == graph.ManagerMaven, s.Manager == "composer", s.Manager == "nuget":
 		add("", modules...)
 	case s.Manager == graph.ManagerPython && n == 1:
 		parts := strings.Split(modules[0], ".")

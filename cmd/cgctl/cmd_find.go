@@ -22,7 +22,7 @@ func (a *app) pathCommand() *cobra.Command {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.FindPath(ctx, &queryv1.FindPathRequest{From: read.ref(args[0]),
 					To: read.ref(args[1]), Types: upper(types), MaxDepth: depth,
-					Options: read.options()})
+					Options: a.readOptions()})
 				if err != nil {
 					return err
 				}

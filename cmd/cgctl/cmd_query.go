@@ -39,7 +39,7 @@ func (a *app) queryCommand() *cobra.Command {
 			return a.eachStatement(cmd, query, func(ctx context.Context, c *codegraph.Client,
 				query string) error {
 				return a.runQuery(ctx, c, &queryv1.ExecuteRequest{Query: query, Parameters: values,
-					Options: read.options()})
+					Options: a.readOptions()})
 			})
 		}}
 	read.register(cmd)

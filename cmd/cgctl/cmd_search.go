@@ -41,12 +41,13 @@ func (s *searchFlags) register(cmd *cobra.Command) {
 	f.Uint32Var(&s.snippetLines, "snippet-lines", 3, "lines of source per result")
 }
 
-func (s *searchFlags) request(read *readFlags) (*queryv1.SearchRequest, error) {
+func (s *searchFlags) request(a *app) (*queryv1.SearchRequest, error) {
+	read := &a.read
 	accuracy := queryv1.Accuracy_value["ACCURACY_"+strings.ToUpper(s.accuracy)]
 	if accuracy == 0 && !strings.EqualFold(s.accuracy, "high") {
 		return nil, invalid("unknown accuracy %q", s.accuracy).WithRemedy("use high, exact or fast")
 	}
-	req := &queryv1.SearchRequest{Options: read.options(), Accuracy: queryv1.Accuracy(accuracy),
+	req := &queryv1.SearchRequest{Options: a.readOptions(), Accuracy: queryv1.Accuracy(accuracy),
 		Explain: s.explain, SnippetLines: s.snippetLines,
 		Filter: &queryv1.SearchFilter{Repo: read.repo, Kinds: canonicalKinds(s.kinds),
 			Languages: s.languages, Paths: s.paths, Hops: s.hops}}
@@ -87,7 +88,7 @@ func (a *app) search(cmd *cobra.Command, flags *searchFlags, text string) error 
 	naming := queryv1.SearchMode_value["SEARCH_MODE_"+mode]
 	byName := naming != 0 || mode == "NAME"
 	rankedFlag := slices.IndexFunc(rankedFlags, cmd.Flags().Changed)
-	req, err := flags.request(&a.read)
+	req, err := flags.request(a)
 	switch {
 	case err != nil:
 		return err
@@ -113,7 +114,7 @@ func (a *app) search(cmd *cobra.Command, flags *searchFlags, text string) error 
 			a.note("searching by name only: %v", err)
 		}
 		return a.nameSearch(ctx, c, &queryv1.SearchSymbolsRequest{Text: text, Repo: a.read.repo,
-			Mode: queryv1.SearchMode(naming), Kinds: req.GetFilter().GetKinds(), Options: a.read.options()})
+			Mode: queryv1.SearchMode(naming), Kinds: req.GetFilter().GetKinds(), Options: a.readOptions()})
 	})
 }
 
@@ -163,7 +164,7 @@ func (a *app) similarCommand() *cobra.Command {
 		Long:    "Find the definitions whose vectors are nearest to that of a symbol." + refHelp,
 		Example: "  cgctl similar Store.Put --kind method", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			req, err := flags.request(&a.read)
+			req, err := flags.request(a)
 			if err != nil {
 				return err
 			}

@@ -76,7 +76,7 @@ func (s *shellCluster) Query(ctx context.Context, text string, params map[string
 		values[name] = parseValue(v)
 	}
 	return said(s.app.runQuery(ctx, s.client, &queryv1.ExecuteRequest{Query: text,
-		Parameters: values, Options: s.app.read.options()}))
+		Parameters: values, Options: s.app.readOptions()}))
 }
 
 // Explain implements shell.Cluster.

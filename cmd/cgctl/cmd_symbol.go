@@ -137,7 +137,7 @@ func (a *app) symbolCommand() *cobra.Command {
 					return a.showSource(ctx, c, args[0])
 				}
 				resp, err := c.GetSymbol(ctx, &queryv1.GetSymbolRequest{Ref: read.ref(args[0]),
-					Options: read.options()})
+					Options: a.readOptions()})
 				if err != nil {
 					return err
 				}
@@ -155,7 +155,7 @@ func (a *app) symbolCommand() *cobra.Command {
 
 func (a *app) showSource(ctx context.Context, c *codegraph.Client, symbol string) error {
 	resp, err := c.GetSource(ctx, &queryv1.GetSourceRequest{Ref: a.read.ref(symbol),
-		Options: a.read.options()})
+		Options: a.readOptions()})
 	if err != nil {
 		return err
 	}
@@ -209,7 +209,7 @@ func (a *app) callersCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callers(ctx, &queryv1.CallersRequest{Ref: read.ref(args[0]),
-					Options: read.options()})
+					Options: a.readOptions()})
 				if err != nil {
 					return err
 				}
@@ -254,7 +254,7 @@ func (a *app) calleesCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Callees(ctx, &queryv1.CalleesRequest{Ref: read.ref(args[0]),
-					Options: read.options()})
+					Options: a.readOptions()})
 				if err != nil {
 					return err
 				}
@@ -281,7 +281,7 @@ func (a *app) neighborsCommand() *cobra.Command {
 			}
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Neighbors(ctx, &queryv1.NeighborsRequest{Ref: read.ref(args[0]),
-					Types: upper(types), Direction: towards, Options: read.options()})
+					Types: upper(types), Direction: towards, Options: a.readOptions()})
 				if err != nil {
 					return err
 				}
@@ -326,7 +326,7 @@ func (a *app) impactCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
 				resp, err := c.Impact(ctx, &queryv1.ImpactRequest{Ref: read.ref(args[0]),
-					MaxDepth: depth, Options: read.options()})
+					MaxDepth: depth, Options: a.readOptions()})
 				if err != nil {
 					return err
 				}

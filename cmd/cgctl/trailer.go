@@ -10,6 +10,14 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
+// readOptions returns the options of a read. Under a table, the trailer names only the repositories
+// involved; other formats keep the full list.
+func (a *app) readOptions() *queryv1.ReadOptions {
+	o := a.read.options()
+	o.InvolvedRevisionsOnly = a.flags.output == formatTable
+	return o
+}
+
 // trailer says on stderr how complete an answer is, and fails with errPartial if it is cut
 // otherwise than by --limit.
 func (a *app) trailer(count int, noun string, t *queryv1.Trailer) error {

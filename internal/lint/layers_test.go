@@ -148,7 +148,7 @@ const layers = `
 
 4 | codegraph graph api api/...           < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
-4 | graph ingest ingest/lang              < bench/resolve
+4 | graph ingest ingest/lang query query/querytest/memory < bench/resolve
 4 | graph embed ingest                    < bench/searcheval/corpus
 4 | graph embed fulltext vector query/search bench/searcheval/corpus < bench/searcheval
 4 |                                       < bench/drive
@@ -201,6 +201,7 @@ const layers = `
 const testLayers = `
 1 | txn shard/topology                    < shard
 2 | ingest/golang                         < ingest/scip
+2 | query query/querytest/memory          < ingest
 2 | query/querytest/random                < query/querytest/reference
 2 | query/querytest/random                < query/querytest/graded
 2 | query/querytest/memory query/querytest/reference query/value < query/draft

@@ -139,7 +139,7 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
 		Procedures: q.server.procedure, Plans: q.server.plans, Index: q.reading.Index,
-		Statistics: q.server.statistics(ctx)}
+		Statistics: q.server.statistics(ctx), InvolvedOnly: o.GetInvolvedRevisionsOnly()}
 	return nil
 }
 

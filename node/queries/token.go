@@ -62,7 +62,7 @@ func checksum(req request) uint64 {
 	}
 	if o := bare.(request).GetOptions(); o != nil {
 		o.Mode, o.Token, o.MaxMemory, o.Tag, o.Priority = 0, 0, 0, "", 0
-		o.PageSize, o.PageToken = 0, ""
+		o.PageSize, o.PageToken, o.InvolvedRevisionsOnly = 0, "", false
 	}
 	b, err := proto.MarshalOptions{Deterministic: true}.Marshal(bare)
 	if err != nil { // then it came over no wire

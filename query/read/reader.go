@@ -32,6 +32,7 @@ type Reader struct {
 	env    *value.Env      // of the query, for properties that are times
 	Draft  *draft.Draft    // what a query that writes has changed; src, too, is it then
 	Writes int             // how often it has changed something: what was read before is old
+	Shown  map[string]bool // if not nil, collects the repositories of the symbols returned
 
 	vertices  handles
 	page      page

@@ -96,6 +96,9 @@ func (r *Reader) Symbol(v *Vertex) *Symbol {
 		s.Vertex = *v.Props
 	}
 	s.RepoName = r.snap.RepoName(s.Repo)
+	if r.Shown != nil && s.RepoName != "" {
+		r.Shown[s.RepoName] = true
+	}
 	return s
 }
 

@@ -336,9 +336,12 @@ type ReadOptions struct {
 	// one snapshot. Execute streams instead.
 	PageSize uint32 `protobuf:"varint,12,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	// Of the page before; the rest of the request must be the same.
-	PageToken     string `protobuf:"bytes,13,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	PageToken string `protobuf:"bytes,13,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// Limits the trailer's revisions to the repositories of the symbols in the answer. An answer
+	// without symbols lists all of them, or none if it does not read the graph.
+	InvolvedRevisionsOnly bool `protobuf:"varint,14,opt,name=involved_revisions_only,json=involvedRevisionsOnly,proto3" json:"involved_revisions_only,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *ReadOptions) Reset() {
@@ -460,6 +463,13 @@ func (x *ReadOptions) GetPageToken() string {
 		return x.PageToken
 	}
 	return ""
+}
+
+func (x *ReadOptions) GetInvolvedRevisionsOnly() bool {
+	if x != nil {
+		return x.InvolvedRevisionsOnly
+	}
+	return false
 }
 
 // Symbol is a vertex for people and programs.
@@ -4231,7 +4241,7 @@ var File_codegraph_query_v1_query_proto protoreflect.FileDescriptor
 
 const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1ecodegraph/query/v1/query.proto\x12\x12codegraph.query.v1\"\xae\x03\n" +
+	"\x1ecodegraph/query/v1/query.proto\x12\x12codegraph.query.v1\"\xe6\x03\n" +
 	"\vReadOptions\x120\n" +
 	"\x04mode\x18\x01 \x01(\x0e2\x1c.codegraph.query.v1.ReadModeR\x04mode\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x12\x19\n" +
@@ -4250,7 +4260,8 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\bpriority\x18\v \x01(\x0e2\x1c.codegraph.query.v1.PriorityR\bpriority\x12\x1b\n" +
 	"\tpage_size\x18\f \x01(\rR\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\r \x01(\tR\tpageToken\"\xc0\x04\n" +
+	"page_token\x18\r \x01(\tR\tpageToken\x126\n" +
+	"\x17involved_revisions_only\x18\x0e \x01(\bR\x15involvedRevisionsOnly\"\xc0\x04\n" +
 	"\x06Symbol\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +

@@ -1,0 +1,134 @@
+package ingest
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query"
+	"github.com/codegraphdb/codegraph/query/querytest/memory"
+)
+
+// TestAcrossRepositories ingests each top-level directory of an archive in testdata/across as a
+// repository, and asks the hand-written questions of its "want" part. A repository's facts do not
+// depend on the others, so the order of ingest cannot matter.
+func TestAcrossRepositories(t *testing.T) {
+	files, err := filepath.Glob("testdata/across/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("archives: %v, %v", files, err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			data, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			parts := splitArchive(string(data))
+			env := ingestRepositories(t, parts)
+			for line := range strings.Lines(strings.TrimSpace(parts["want"])) {
+				question, want, _ := strings.Cut(line, ":")
+				got, err := ask(t, env, strings.Fields(question))
+				if err != nil || !slices.Equal(got, strings.Fields(want)) {
+					t.Errorf("%s: got %v (%v), want%s", question, got, err, want)
+				}
+			}
+		})
+	}
+}
+
+func ingestRepositories(t *testing.T, parts map[string]string) *query.Env {
+	trees := map[string]map[string]string{}
+	for name, text := range parts {
+		if repo, file, ok := strings.Cut(name, "/"); ok {
+			if trees[repo] == nil {
+				trees[repo] = map[string]string{}
+			}
+			trees[repo][file] = text
+		}
+	}
+	var owners []*graph.OwnerFacts
+	snapshot := &query.Snapshot{}
+	for i, name := range slices.Sorted(maps.Keys(trees)) {
+		id := graph.RepoID(i + 1)
+		facts := runTree(t, writeTree(t, trees[name]), Options{Repo: id})
+		owners = slices.AppendSeq(owners, maps.Values(facts))
+		snapshot.Revisions = append(snapshot.Revisions, query.Revision{Repo: id, Name: name})
+	}
+	return &query.Env{Source: memory.FromFacts(owners), Snapshot: snapshot, InvolvedOnly: true}
+}
+
+// ask returns the names in the answer to a question: sorted, or in the order of a path.
+func ask(t *testing.T, env *query.Env, words []string) (names []string, err error) {
+	ctx, ref := t.Context(), query.Ref{Symbol: words[1]}
+	var answer *query.Relations
+	switch words[0] {
+	case "callers", "revisions":
+		answer, err = env.Callers(ctx, ref)
+	case "callees":
+		answer, err = env.Callees(ctx, ref)
+	case "impact":
+		answer, err = env.Impact(ctx, ref, 0)
+	case "subtypes":
+		answer, err = env.Neighbors(ctx, ref, []graph.EdgeType{graph.Extends, graph.Implements},
+			query.In)
+	case "path":
+		path, _, err := env.FindPath(ctx, query.PathRequest{From: ref, To: query.Ref{Symbol: words[2]}})
+		for i := 0; path != nil && i < len(path.Symbols); i++ {
+			names = append(names, path.Symbols[i].Name)
+		}
+		return names, err
+	default:
+		err = fmt.Errorf("unknown question %q", words[0])
+	}
+	if err != nil {
+		return nil, err
+	}
+	if words[0] == "revisions" {
+		for _, r := range answer.Trailer.Revisions {
+			names = append(names, r.Name)
+		}
+		return names, nil
+	}
+	for _, r := range answer.Relations {
+		switch {
+		case r.Symbol.RepoName == "":
+			names = append(names, "external:"+r.Symbol.Name)
+		case r.Edge.Type == graph.Calls && len(r.Edge.Sites) == 0:
+			t.Errorf("the call of %s has no site", r.Symbol.Name)
+		case r.Symbol.Kind != graph.File && r.Symbol.Kind != graph.Module:
+			names = append(names, r.Symbol.Name)
+		}
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
+func TestInvolvedRevisionsOfCypher(t *testing.T) {
+	env := ingestRepositories(t, map[string]string{"a/a.py": "def f(): pass\n", "b/b.py": ""})
+	env.Snapshot.Revisions[1].Skipped = 1
+	for text, want := range map[string]string{
+		"UNWIND [1] AS n RETURN n":                  "0 revisions, 0 gaps",
+		"MATCH (f:Function) RETURN f":               "1 revisions, 1 gaps",
+		"MATCH (f:Function) RETURN count(f)":        "2 revisions, 1 gaps",
+		"RETURN EXISTS { MATCH (f:Function) } AS e": "2 revisions, 1 gaps",
+	} {
+		trailer, err := env.Execute(t.Context(), text, nil, noRows{})
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		got := fmt.Sprintf("%d revisions, %d gaps", len(trailer.Revisions), len(trailer.Gaps))
+		if got != want {
+			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+}
+
+type noRows struct{}
+
+func (noRows) Header([]string) error  { return nil }
+func (noRows) Rows(query.Batch) error { return nil }
