@@ -143,3 +143,16 @@ func FuzzManifests(f *testing.F) {
 		}
 	})
 }
+
+// TestNewDependency checks that a dependency resolves again the files of its language only.
+func TestNewDependency(t *testing.T) {
+	d := newDrifter(t, "applications/external", 1)
+	if found := d.change(0, func() {
+		d.text["package.json"] = `{"dependencies": {"dayjs": "1", "undeclared": "1"}}`
+	}); found != "" {
+		t.Fatal(found)
+	}
+	if d.again != 2 {
+		t.Errorf("%d files were resolved again, want package.json and web.ts", d.again)
+	}
+}

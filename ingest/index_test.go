@@ -473,3 +473,24 @@ func reverseDocuments(t *testing.T, from, to string) {
 		t.Fatal(err)
 	}
 }
+
+// TestIndexUnknownEncoding reads an index whose unknown tool counts UTF-16 without saying so.
+func TestIndexUnknownEncoding(t *testing.T) {
+	files := map[string]string{"a.zig": "const ééé = run();\n"}
+	index := filepath.Join(t.TempDir(), "index.scip")
+	data, err := proto.Marshal(&scippb.Index{
+		Metadata: &scippb.Metadata{ToolInfo: &scippb.ToolInfo{Name: "other"}},
+		Documents: []*scippb.Document{{RelativePath: "a.zig", Occurrences: []*scippb.Occurrence{
+			{Range: []int32{0, 12, 15}, Symbol: "other zig a 1 run()."},
+			{Range: []int32{0, 6, 9}, Symbol: "other zig a 1 `ééé`.", SymbolRoles: 1}}}}})
+	if err == nil {
+		err = os.WriteFile(index, data, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, report := runIndexed(t, writeTree(t, files), []string{index}, Options{})
+	if report.Documents != 1 {
+		t.Errorf("left out: %v", report.LeftOutList)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/lang"
 	"github.com/codegraphdb/codegraph/ingest/memo"
+	"github.com/codegraphdb/codegraph/ingest/tables"
 )
 
 // Editor is a Sink that has what an earlier run put into it.
@@ -40,12 +41,24 @@ type tracker struct {
 	changes *memo.Changes
 	again   map[string]bool   // paths to resolve
 	family  map[string]string // of each language
+	// required has, by language, the dependencies that its imports are checked against.
+	required map[string][16]byte
 }
 
+// dependencyManagers lists the languages whose analyzers read Base.Dependencies.
+var dependencyManagers = map[string]string{"javascript": graph.ManagerNPM,
+	"typescript": graph.ManagerNPM, "tsx": graph.ManagerNPM, "python": graph.ManagerPython,
+	"rust": tables.ManagerCargo}
+
 func newTracker(r *runner, base lang.Base) *tracker {
+	required := map[string][16]byte{}
+	for language, manager := range dependencyManagers {
+		required[language] = hashOf([]byte(strings.Join(base.Dependencies[manager], "\x00")))
+	}
+	base.Dependencies = nil // they count for the files of their language only
 	t := &tracker{key: (&lang.Description{}).Part(&base).Hash, since: r.opts.Since,
 		old: map[string]*memo.File{}, files: make([]*memo.File, len(r.project.Files)),
-		family: map[string]string{}}
+		family: map[string]string{}, required: required}
 	for _, language := range slices.Sorted(maps.Keys(r.analyzers)) {
 		t.family[language] = language
 		for other, family := range t.family {
@@ -101,8 +114,9 @@ func (r *runner) remember(i int) *memo.File {
 	}
 	var size [8]byte
 	binary.LittleEndian.PutUint64(size[:], uint64(f.Size))
-	out.Stamp = hashOf(slices.Concat(s.hash[:], size[:], []byte(s.skip+"\x00"+s.partial+"\x00"+
-		f.Language+"\x00"+strconv.FormatBool(s.generated))))
+	required := t.required[f.Language]
+	out.Stamp = hashOf(slices.Concat(s.hash[:], size[:], required[:], []byte(s.skip+"\x00"+
+		s.partial+"\x00"+f.Language+"\x00"+strconv.FormatBool(s.generated))))
 	if old := t.old[f.Path]; old != nil && old.Stamp == out.Stamp && t.key == t.since.key {
 		out.Words, out.Outline, out.Home, out.Tally = old.Words, old.Outline, old.Home, old.Tally
 	}

@@ -137,6 +137,10 @@ func (w *watch) whole(ctx context.Context, b *saves.Batch) error {
 		if w.events, err = saves.New(project.Root); err != nil {
 			return err
 		}
+		if saves.Remote(project.Root) {
+			w.app.note("%s is on a network file system: changes made on other machines are not noticed",
+				project.Root)
+		}
 		w.state = w.app.openState(project.Root)
 	}
 	if err := w.events.Watch(ctx, project); err != nil { // before files are read: nothing is missed

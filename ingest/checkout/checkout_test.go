@@ -117,6 +117,27 @@ func files(t *testing.T, dir string) string {
 	return strings.Join(out, " ")
 }
 
+// TestObjectFormats follows one source that changes from SHA-256 to SHA-1 and back.
+func TestObjectFormats(t *testing.T) {
+	o, c := newOrigin(t), open(t, Options{})
+	for _, format := range []string{"sha256", "sha1", "sha256"} {
+		if err := os.RemoveAll(o.dir); err != nil {
+			t.Fatal(err)
+		}
+		o.command("", "git", "init", "-q", "--object-format="+format, o.dir)
+		for _, text := range []string{"first", "second"} {
+			want := o.commit(format, text)
+			k, head := fetched(t, c, Source{URL: o.dir})
+			if err := k.CheckOut(t.Context(), head); err != nil {
+				t.Fatal(err)
+			}
+			if got := files(t, k.Dir()); head != want || got != format {
+				t.Errorf("%s: %q at %s, want commit %s", format, got, head, want)
+			}
+		}
+	}
+}
+
 func TestRevisions(t *testing.T) {
 	o := newOrigin(t)
 	c1 := o.commit("a", "1")

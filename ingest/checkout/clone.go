@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -69,7 +70,33 @@ func (k *Clone) Fetch(ctx context.Context, name string, show func(done, total ui
 	if isHead(name) {
 		refs = append(refs, "+HEAD:"+asked+"HEAD")
 	}
+	err := k.fetch(ctx, show, refs...)
+	var failed *gitError
+	if !errors.As(err, &failed) || !failed.says("mismatched algorithms") {
+		return err
+	}
+	if err := k.switchObjectFormat(ctx); err != nil {
+		return err
+	}
 	return k.fetch(ctx, show, refs...)
+}
+
+// switchObjectFormat starts the clone again with the other of git's two hash functions. Git reveals
+// that of a source only by refusing a fetch.
+func (k *Clone) switchObjectFormat(ctx context.Context) error {
+	current, err := k.git(ctx, "rev-parse", "--show-object-format")
+	if err != nil {
+		return k.explain(err)
+	}
+	format := "sha256"
+	if current == format {
+		format = "sha1"
+	}
+	if err := os.RemoveAll(filepath.Join(k.dir, ".git")); err != nil {
+		return graph.Errorf(op, graph.KindOther, "clone: %w", err)
+	}
+	_, err = k.git(ctx, "init", "--quiet", "--object-format="+format)
+	return k.explain(err)
 }
 
 func isHead(name string) bool { return name == "" || strings.HasPrefix(name, "HEAD") }

@@ -56,13 +56,25 @@ func (d *Document) read(t *text) (*content, error) {
 	if _, err := d.index.data.ReadAt(data, d.at); err != nil {
 		return nil, ErrMalformed
 	}
+	var c *content
+	var err error
+	for _, enc := range encodingsOf(d.index.Tool) {
+		if c, err = decode(data, t, enc); !errors.Is(err, ErrChanged) {
+			break
+		}
+	}
+	return c, err
+}
+
+// decode reads a document. Columns count in the fallback encoding unless it names one.
+func decode(data []byte, t *text, fallback scip.PositionEncoding) (*content, error) {
 	c := &content{symbols: map[string]*about{}, locals: map[string]*scope{}}
 	enc, err := c.head(data, t)
 	if err != nil {
 		return nil, err
 	}
 	if enc == scip.PositionEncoding_UnspecifiedPositionEncoding {
-		enc = encodingOf(d.index.Tool)
+		enc = fallback
 	}
 	if err := c.body(data, t, enc); err != nil {
 		return nil, err

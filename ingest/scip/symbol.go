@@ -32,12 +32,13 @@ var indexers = map[string]indexer{
 	"scip-java":       {shapeMaven, inUTF16},
 }
 
-func encodingOf(tool string) scip.PositionEncoding {
+// encodingsOf returns the ways in which an indexer may count columns, in the order to try them.
+func encodingsOf(tool string) []scip.PositionEncoding {
 	name, _, _ := strings.Cut(tool, " ")
 	if x, ok := indexers[name]; ok {
-		return x.encoding
+		return []scip.PositionEncoding{x.encoding}
 	}
-	return inBytes
+	return []scip.PositionEncoding{inBytes, inUTF16}
 }
 
 func isLocal(symbol string) bool { return strings.HasPrefix(symbol, "local ") }

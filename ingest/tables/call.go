@@ -150,6 +150,8 @@ func (w *walker) apply(v value, given []typ) typ {
 func (w *walker) makes(v value, at int, given []typ) typ {
 	switch e := v.typ.ent; {
 	case e == nil || v.typ.param > 0:
+	case e.far != "" && w.out != nil && !w.external(e):
+		w.out.Unresolved(w.from, e.lastName(), lang.NoEvidence, at)
 	case e.far != "":
 		w.edge(graph.Instantiates, w.farSymbol(e, graph.TypeDesc), lang.ByImport, at)
 	case e.sym != nil:

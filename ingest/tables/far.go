@@ -92,7 +92,7 @@ func (w *walker) useFar(v value) {
 	if w.header {
 		t = graph.UsesType
 	}
-	w.edge(t, w.farSymbol(v.ent, graph.TypeDesc), lang.ByImport, v.at)
+	w.edge(t, w.farSymbol(v.ent, graph.TypeDesc), w.farEvidence(v.ent), v.at)
 }
 
 func (e *entity) lastName() string { return e.far[strings.LastIndexByte(e.far, '.')+1:] }
@@ -110,13 +110,55 @@ const ManagerCargo = "cargo"
 // builtinCrates come with the compiler.
 var builtinCrates = lang.WordSet(`std proc_macro test`)
 
+// platformRoots are namespaces of a platform, to which projects add their own members.
+var platformRoots = lang.WordSet(`System Microsoft java javax kotlin scala android androidx`)
+
+// markOwn marks the namespaces of the project: those that a file declares, and those that hold
+// several others. A top-level domain such as "com" is nobody's.
+func (a *analyzer) markOwn() {
+	children := map[*entity]int{}
+	for p, s := range a.names {
+		if e := s[ofRoom]; e != nil && e.outer == p.in {
+			e.own = e.sym != nil
+			children[p.in]++
+		}
+	}
+	for e, n := range children {
+		e.own = e.own || n > 1 && (e.outer != a.root || a.manager != graph.ManagerMaven)
+	}
+}
+
+// missing reports whether a path that the tree does not have lies in a namespace of the project, as
+// generated code does that is ignored.
+func (a *analyzer) missing(far string) bool {
+	e := a.root
+	for part := range strings.SplitSeq(far, ".") {
+		s := a.names[place{e, part}]
+		if s == nil || s[ofRoom] == nil || e == a.root && platformRoots[part] {
+			return false
+		}
+		if e = s[ofRoom]; e.own {
+			return true
+		}
+	}
+	return false
+}
+
 // external reports whether a path may be booked to a package outside the tree. Only in Rust do the
 // manifests tell which names the dependencies provide.
 func (w *walker) external(e *entity) bool {
 	if w.manager != ManagerCargo {
-		return true
+		return !w.missing(e.far)
 	}
 	x, _ := w.outside(e)
 	_, required := slices.BinarySearch(w.base.Dependencies[ManagerCargo], x.Package)
 	return required || builtinCrates[x.Package]
+}
+
+// farEvidence is the evidence for an edge other than a call to something that the tree lacks.
+func (w *walker) farEvidence(e *entity) lang.Evidence {
+	if w.out != nil && !w.external(e) {
+		return lang.ByGuess
+	}
+	return lang.ByImport
 }

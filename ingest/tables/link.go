@@ -56,6 +56,7 @@ func (a *analyzer) Link(ctx context.Context) error {
 			a.enter(d)
 		}
 	}
+	a.markOwn()
 	a.bindUses(files)
 	steps := []func(*def){a.parameters, a.extend, a.receive, a.inherit, a.flatten, a.name,
 		func(*def) { a.ready = true }, func(d *def) { a.typeOf(d) }}

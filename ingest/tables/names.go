@@ -29,6 +29,7 @@ type entity struct {
 	key    string       // descriptors of a namespace
 	far    string       // the path of what lies outside of the tree
 	rooms  int          // how many parts of that are namespaces
+	own    bool         // a namespace that the project owns, with everything below it
 	params []string     // type parameters
 	bounds []typ        // ... and what they are at least
 	line   []typ        // what a type inherits from, the nearest first

@@ -41,7 +41,7 @@ func (a *analyzer) Linked(i int, _ func(string) bool) lang.Linked {
 	}
 	for i := range f.uses {
 		u := &f.uses[i]
-		m := outline.Import{Path: u.path, File: u.file, Name: u.name, To: u.leads(),
+		m := outline.Import{Path: u.path, File: u.file, Name: u.name, To: a.leads(u),
 			Far: u.to != nil && u.to.far != ""}
 		if l.Import(m); a.rules.reexports {
 			l.Reexport(f.path, m, a.importer(f, u).name, "super", packages.Top)
@@ -57,14 +57,15 @@ func (a *analyzer) Linked(i int, _ func(string) bool) lang.Linked {
 // have.
 func shareRooms(l *outline.Links, e *entity) {
 	for ; e != nil && e.isRoom() && e.name != ""; e = e.outer {
-		l.Share("namespace "+e.key+" "+e.symbolKey(), outline.Words(e.name)...)
+		l.Share(fmt.Sprint("namespace ", e.key, " ", e.symbolKey(), " ", e.own), outline.Words(e.name)...)
 	}
 }
 
 // leads describes what an import leads to.
-func (u *use) leads() (to string) {
+func (a *analyzer) leads(u *use) (to string) {
 	if e := u.to; e != nil {
-		to = fmt.Sprint(e.key, " ", e.far, " ", e.rooms, " ", e.name, " ", e.symbolKey())
+		to = fmt.Sprint(e.key, " ", e.far, " ", e.rooms, " ", e.name, " ", e.symbolKey(), " ",
+			a.missing(e.far))
 	}
 	if u.target != nil {
 		to += " " + u.target.path
