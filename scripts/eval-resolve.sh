@@ -2,7 +2,8 @@
 # usage: scripts/eval-resolve.sh
 # Judges how ingest resolves references against the languages' own compilers, on pinned repositories
 # or on REPO=dir. LANG_=go, typescript, python, java, c, cpp or rust restricts it to one language
-# (needed with REPO). SET=other takes a second set of repositories, SET="name ..." with LANG_ any
+# (needed with REPO). The default is libraries and applications. SET=applications takes only these,
+# SET=other a second set of libraries, SET="name ..." with LANG_ any
 # others as the language's registry names them. SHOW=calls,keys prints mismatches, EACH=n so many of
 # each cause; FAULT=1 plants a mistake into the resolvers, which the figures must show. EVAL=dir keeps
 # tools, sources and what the oracles said, so that a run that broke off goes on there. A step that
@@ -38,10 +39,19 @@ for language in "${languages[@]}"; do
 		exit 2
 	fi
 	mkdir -p "$cache/$language"
-	dirs=$(LANGUAGE=$language "$prepare" "$(cd "$cache/$language" && pwd)" ${repo:+"$repo"})
-	while read -r dir; do
-		trees+=("$language=$dir")
-	done <<<"$dirs"
+	sets=("${SET:-}")
+	[[ -n ${SET:-}${repo:-} ]] || sets+=(applications)
+	for set in "${sets[@]}"; do
+		group=$language
+		if [[ $set == applications ]]; then
+			[[ $language =~ ^(go|typescript|python|java)$ ]] || continue
+			group+=-app
+		fi
+		dirs=$(SET=$set LANGUAGE=$language "$prepare" "$(cd "$cache/$language" && pwd)" ${repo:+"$repo"})
+		while read -r dir; do
+			trees+=("$group=$dir")
+		done <<<"$dirs"
+	done
 done
 exec go run ./bench resolve ${SHOW:+-show "$SHOW"} ${EACH:+-each "$EACH"} \
 	${FAULT:+-drop-receivers} "${trees[@]}"

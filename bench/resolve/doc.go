@@ -30,4 +30,6 @@
 //	RE4  A constructor's call may be said as INSTANTIATES of the class or as CALLS of the
 //	     constructor, whether or not it is written: see constructs.
 //	RE5  Where nothing was graded a rate is 0, so that an empty oracle misses the bars.
+//	RE6  Whether callers is complete is the query engine's own answer. A complete answer is lacking
+//	     if the compiler binds a call to the function on a line that the answer does not list.
 package resolve

@@ -8,6 +8,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest"
 	"github.com/codegraphdb/codegraph/ingest/lang"
+	"github.com/codegraphdb/codegraph/query"
 )
 
 // facts is what ingest says of a tree, by place.
@@ -19,6 +20,8 @@ type facts struct {
 	files  map[string][]string       // key of a file, package or module -> files that give it
 	keys   map[graph.VertexID]string // of all vertices
 	owners []*graph.OwnerFacts
+
+	revision query.Revision
 }
 
 // ingestTree runs ingest on a directory.
@@ -29,12 +32,17 @@ func ingestTree(ctx context.Context, dir string, dropReceivers bool) (*facts, er
 	}
 	f := &facts{defs: map[place][]lang.Mention{}, edges: map[place][]lang.Mention{},
 		homes: map[string][]place{}, files: map[string][]string{}, keys: map[graph.VertexID]string{}}
-	_, err = ingest.Run(ctx, p, ingest.Options{Repo: 1, Trace: f.trace,
+	report, err := ingest.Run(ctx, p, ingest.Options{Repo: 1, Trace: f.trace,
 		DropReceivers: dropReceivers}, f)
-	if err == nil && len(f.defs) == 0 {
-		err = fmt.Errorf("%s: ingest found no definition", dir)
+	if err != nil {
+		return nil, err
 	}
-	return f, err
+	if len(f.defs) == 0 {
+		return nil, fmt.Errorf("%s: ingest found no definition", dir)
+	}
+	f.revision = query.Revision{Repo: 1, Name: p.Name, Skipped: uint64(report.SkippedCode),
+		Partial: uint64(report.PartialAll)}
+	return f, nil
 }
 
 // trace takes what was said of the places of a file.

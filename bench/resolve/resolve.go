@@ -16,7 +16,7 @@ type Options struct {
 	Out io.Writer
 	Log io.Writer // says which tree is compared
 	// Show lists, separated by commas, of what mismatches are printed: definitions, keys, calls,
-	// external, references, implements, imports.
+	// external, references, implements, imports, callers, incomplete.
 	Show string
 	// Each is the number of examples printed per cause; 0 prints all.
 	Each int
@@ -27,14 +27,15 @@ type Options struct {
 }
 
 // Run compares trees and prints a table whose last line is JSON. A tree is given as LANGUAGE=DIR,
-// where DIR/src is the tree and DIR/oracle.jsonl what the oracle wrote. Run returns how many bars
-// were missed.
+// where DIR/src is the tree and DIR/oracle.jsonl what the oracle wrote; LANGUAGE-app=DIR is an
+// application, which has other bars. Run returns how many bars were missed.
 func Run(ctx context.Context, opts Options, trees []string) (int, error) {
 	var results []*Result
 	totals := map[string]*Result{}
-	var languages []string
+	var groups []string
 	for _, arg := range trees {
-		language, dir, ok := strings.Cut(arg, "=")
+		group, dir, ok := strings.Cut(arg, "=")
+		language, application := strings.CutSuffix(group, "-app")
 		if _, known := bars[language]; !ok || !known {
 			return 0, fmt.Errorf("%q is not LANGUAGE=DIR with a language that has bars", arg)
 		}
@@ -43,12 +44,13 @@ func Run(ctx context.Context, opts Options, trees []string) (int, error) {
 		if err != nil {
 			return 0, fmt.Errorf("%s: %w", dir, err)
 		}
+		r.Application = application
 		results = append(results, r)
-		if totals[language] == nil {
-			totals[language] = &Result{Language: language}
-			languages = append(languages, language)
+		if totals[group] == nil {
+			totals[group] = &Result{Language: language, Application: application}
+			groups = append(groups, group)
 		}
-		totals[language].add(r)
+		totals[group].add(r)
 	}
 	missed := []string{}
 	for _, r := range results {
@@ -57,9 +59,9 @@ func Run(ctx context.Context, opts Options, trees []string) (int, error) {
 		}
 	}
 	var sums []*Result
-	for _, language := range languages {
-		sums = append(sums, totals[language])
-		missed = append(missed, totals[language].missed()...)
+	for _, group := range groups {
+		sums = append(sums, totals[group])
+		missed = append(missed, totals[group].missed()...)
 	}
 	printTable(opts.Out, results, sums)
 	last, err := json.Marshal(map[string]any{"repositories": results, "languages": rates(sums),
@@ -87,6 +89,9 @@ func compareTree(ctx context.Context, opts Options, language, dir string) (*Resu
 	c := &comparison{truth: t, ours: ours,
 		Result: Result{Language: language, Repository: filepath.Base(dir)}}
 	c.run()
+	if err := c.answers(ctx, src); err != nil {
+		return nil, err
+	}
 	r := &report{out: opts.Out, dir: src, each: opts.Each, cause: opts.Cause, src: map[string][]byte{}}
 	for what := range strings.SplitSeq(opts.Show, ",") {
 		r.print(what, c.mismatches)
@@ -111,6 +116,8 @@ func rates(sums []*Result) []languageRates {
 		}
 		put(of, "definitions", s.Found.Right, s.Found.Missed)
 		put(of, "keys", s.Keys.Right, s.Keys.Wrong)
+		put(of, "callers_complete", s.Answers.Complete, s.Answers.Functions-s.Answers.Complete)
+		put(of, "callers_lacking", s.Answers.Lacking, s.Answers.Complete-s.Answers.Lacking)
 		out = append(out, languageRates{*s, of})
 	}
 	return out
@@ -127,10 +134,13 @@ func put(of map[string]float64, name string, right, other int) {
 func printTable(w io.Writer, results, sums []*Result) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(t, "\nlanguage\trepository\tfiles\tdefs\tfound\tkeys\tcalls\tP\tR\t"+
-		"external\tP\tR\tunbound\timpl P\tR\timport P\tR\trefs\tP\tR\tleft out\t")
+		"external\tP\tR\tunbound\timpl P\tR\timport P\tR\trefs\tP\tR\tleft out\t"+
+		"functions\tcomplete\tlacking\t")
 	for _, r := range slices.Concat(results, sums) {
 		name := r.Repository
-		if name == "" {
+		if name == "" && r.Application {
+			name = "applications"
+		} else if name == "" {
 			name = "all"
 		}
 		fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\t%s\t", r.Language, name, r.Files,
@@ -138,12 +148,16 @@ func printTable(w io.Writer, results, sums []*Result) {
 			percent(r.Keys.Right, r.Keys.Wrong))
 		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t", sites(r.Calls), sites(r.External), r.Unbound,
 			pair(r.Implements), pair(r.Imports))
-		fmt.Fprintf(t, "%s\t%d\t\n", sites(r.References), r.LeftOut)
+		fmt.Fprintf(t, "%s\t%d\t", sites(r.References), r.LeftOut)
+		a := r.Answers
+		fmt.Fprintf(t, "%d\t%s\t%s\t\n", a.Functions, percent(a.Complete, a.Functions-a.Complete),
+			percent(a.Lacking, a.Complete-a.Lacking))
 	}
 	t.Flush()
 	fmt.Fprintln(w, "\nP precision, R recall, in percent; external: the callee is outside of the "+
 		"tree;\nunbound: the compiler binds no callee; left out: parameters and members of unnamed "+
-		"types.")
+		"types;\ncomplete: functions whose callers have no gap; lacking: those of them of which the "+
+		"compiler knows another call.")
 }
 
 // percent writes a rate, "-" if nothing was graded.

@@ -40,12 +40,18 @@ type Result struct {
 	Implements Score  `json:"implements"`
 	Imports    Score  `json:"imports"`
 	References Score  `json:"references"`
+
+	Application bool    `json:"application,omitempty"`
+	Answers     Answers `json:"callers"`
 }
 
 func (r *Result) add(o *Result) {
 	r.Files += o.Files
 	r.LeftOut += o.LeftOut
 	r.Unbound += o.Unbound
+	r.Answers.Functions += o.Answers.Functions
+	r.Answers.Complete += o.Answers.Complete
+	r.Answers.Lacking += o.Answers.Lacking
 	mine, theirs := r.scores(), o.scores()
 	for i := range mine {
 		mine[i].add(*theirs[i])
@@ -73,19 +79,29 @@ var bars = map[string]bar{
 
 // missed names the bars that a language does not reach.
 func (r *Result) missed() []string {
-	b := bars[r.Language]
-	var out []string
-	for _, m := range []struct {
+	type measure struct {
 		name     string
 		got, bar float64
-	}{
+	}
+	b, prefix := bars[r.Language], r.Language+"_"
+	measures := []measure{
 		{"call_precision", r.Calls.Precision(), b.precision},
 		{"call_recall", r.Calls.Recall(), b.recall},
 		{"definitions", r.Found.Recall(), b.found},
 		{"keys", r.Keys.Precision(), b.keys},
-	} {
+	}
+	if a := r.Answers; r.Application {
+		prefix += "applications_"
+		measures = []measure{
+			{"complete", rate(a.Complete, a.Functions-a.Complete), 0.80},
+			{"complete_is_true", rate(a.Complete-a.Lacking, a.Lacking), 0.995},
+			{"external_precision", r.External.Precision(), 0.97},
+		}
+	}
+	var out []string
+	for _, m := range measures {
 		if m.got < m.bar {
-			out = append(out, r.Language+"_"+m.name)
+			out = append(out, prefix+m.name)
 		}
 	}
 	return out

@@ -45,11 +45,13 @@ if [[ -n ${2:-} ]]; then
 fi
 case ${SET:-} in
 '') modules=("${pinned[@]}") ;;
+applications) modules=(github.com/junegunn/fzf@v0.56.3 github.com/gotify/server/v2@v2.6.1) ;;
 other) modules=("${other[@]}") ;;
 *) read -ra modules <<<"$SET" ;;
 esac
 for module in "${modules[@]}"; do
-	name=$(basename "${module%@*}")@${module#*@}
+	name=${module%@*}
+	name=$(basename "${name%/v[2-9]}")@${module#*@}
 	if [[ ! -d $cache/$name/src ]]; then
 		step "fetching $module" go -C "$cache" mod download "$module"
 		json=$(go -C "$cache" mod download -json "$module")

@@ -11,6 +11,7 @@ cache=$1
 # Typed and not, classes and functions, libraries and frameworks.
 case ${SET:-} in
 '') sources=(flask==3.0.3 requests==2.32.3 toolz==0.12.1 scrapy==2.11.2) ;;
+applications) sources=(flower==2.0.1 httpie==3.2.4 django-helpdesk==1.3.0) ;;
 other) sources=(jinja2==3.1.4 boltons==24.0.0 httpx==0.27.0) ;;
 *) read -ra sources <<<"$SET" ;;
 esac

@@ -15,6 +15,10 @@ query       @tanstack/query-core@5.108.7 @tanstack/react-query@5.108.7 / react@1
 redux       @reduxjs/toolkit@2.16.0 / react@19.2.0 @types/react@19.2.0 react-redux@9.2.0
 luxon       luxon@3.7.2 /
 '
+applications='
+redocly     @redocly/cli@1.25.15 / @types/node@20.17.6
+decap       decap-cms-core@3.4.2 /
+'
 other='
 langium     langium@4.4.0 /
 chevrotain  chevrotain@11.2.0 / @types/lodash-es@4.17.12
@@ -87,6 +91,7 @@ if [[ -n ${2:-} ]]; then
 fi
 case ${SET:-} in
 '') list=$pinned ;;
+applications) list=$applications ;;
 other) list=$other ;;
 *) list=$(for package in $SET; do echo "$(basename "$package") $package /"; done) ;;
 esac
