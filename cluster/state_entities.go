@@ -41,6 +41,9 @@ type Stats struct {
 	Vertices     uint64 `json:"vertices"`
 	Edges        uint64 `json:"edges"`
 	Unresolved   uint64 `json:"unresolved"`
+	// GapFamilies are those that skipped and partial files affect; zero means any. It needs
+	// VersionGapFamilies.
+	GapFamilies graph.LanguageSet `json:"gap_families,omitempty"`
 }
 
 // Revision is one ingested state of a repository.

@@ -20,6 +20,8 @@ const (
 	VersionPlacement = VersionSearch
 	// VersionBackup adds backup tasks and restores. It is part of the same release.
 	VersionBackup = VersionSearch
+	// VersionGapFamilies adds the languages of a revision's gaps to its statistics.
+	VersionGapFamilies = VersionSearch
 	// VersionHistory keeps revisions for the whole retention period and limits pins per repository.
 	// It is part of the same release.
 	VersionHistory = VersionSearch

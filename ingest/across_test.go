@@ -128,6 +128,47 @@ func TestInvolvedRevisionsOfCypher(t *testing.T) {
 	}
 }
 
+// TestAmbiguousOverloads lists a call whose argument has an unknown type under every overload.
+func TestAmbiguousOverloads(t *testing.T) {
+	env := ingestRepositories(t, map[string]string{"a/A.java": `class A {
+		void put(String s) {}
+		void put(A a) {}
+		void vague(other.Thing t) { put(t.get()); }
+		void text() { put(""); }
+	}`})
+	for line, want := range map[string]string{"A.java:2": "text vague", "A.java:3": "vague"} {
+		got, err := ask(t, env, []string{"callers", line})
+		if err != nil || strings.Join(got, " ") != want {
+			t.Errorf("%s: got %v (%v), want %s", line, got, err, want)
+		}
+	}
+}
+
+// TestGapLanguages checks which files make the callers of a Java method incomplete.
+func TestGapLanguages(t *testing.T) {
+	for file, complete := range map[string]bool{"a.py": true, "a.dart": true, "a.groovy": false,
+		"B.java": false, "pom.xml": false} {
+		p := discover(t, writeTree(t, map[string]string{"A.java": "class A { void f() {} }",
+			file: "<a ((("}))
+		sink := &gatherer{facts: map[string]*graph.OwnerFacts{}}
+		r, err := Run(t.Context(), p, Options{Repo: 1, Remember: true, Live: true}, sink)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Memory.Close()
+		if totals := r.Memory.Totals(); r.GapFamilies == 0 || totals.GapFamilies() != r.GapFamilies {
+			t.Errorf("%s: families %b, in the totals %b", file, r.GapFamilies, totals.GapFamilies())
+		}
+		env := &query.Env{Source: memory.FromFacts(slices.Collect(maps.Values(sink.facts))),
+			Snapshot: &query.Snapshot{Revisions: []query.Revision{{Repo: 1, Name: "a",
+				Skipped: 1, GapFamilies: r.GapFamilies}}}}
+		answer, err := env.Callers(t.Context(), query.Ref{Symbol: "A.f"})
+		if err != nil || answer.Trailer.Complete != complete {
+			t.Errorf("%s: %+v (%v), want complete %v", file, answer, err, complete)
+		}
+	}
+}
+
 type noRows struct{}
 
 func (noRows) Header([]string) error  { return nil }

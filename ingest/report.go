@@ -47,6 +47,7 @@ type Report struct {
 	SkippedCode int                      // those of them that may hold code of the project
 	Partial     []string                 // paths of files with errors of syntax, the first maxListed
 	PartialAll  int                      // how many there are
+	GapFamilies graph.LanguageSet        // whose code the skipped and partial files may call
 	Vertices    int                      // distinct vertices
 	Kinds       map[graph.VertexKind]int // distinct vertices by kind
 	Edges       map[graph.EdgeType]int   // distinct edges per file
@@ -262,10 +263,12 @@ func (l *ledger) count(path string, t *memo.Tally) {
 		r.Skipped[t.Reason]++
 		if hidesCode(path, t.Lang, t.Reason) {
 			r.SkippedCode++
+			r.GapFamilies |= gapFamilies(path, t.Lang, t.Reason)
 		}
 		return
 	case graph.StatusPartial:
 		r.PartialAll++
+		r.GapFamilies |= gapFamilies(path, t.Lang, t.Reason)
 		r.Partial = append(r.Partial, path)
 	}
 	if t.Lang == "" { // a text, with nothing to parse

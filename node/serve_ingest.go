@@ -181,6 +181,9 @@ func (s *ingestServer) Commit(ctx context.Context, req *ingestv1.CommitRequest) 
 			Files: st.GetFiles(), SkippedFiles: st.GetSkippedFiles(),
 			PartialFiles: st.GetPartialFiles(), Lines: st.GetLines(),
 			Vertices: st.GetVertices(), Edges: st.GetEdges(), Unresolved: st.GetUnresolved()}}
+	if s.node.meta.state.Snapshot().Version() >= cluster.VersionGapFamilies {
+		cmd.Stats.GapFamilies = graph.LanguageSet(st.GetGapFamilies())
+	}
 	if c := req.GetSearch(); c != nil {
 		if err := s.node.requireSearch(ctx); err != nil {
 			return nil, err

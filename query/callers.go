@@ -11,7 +11,7 @@ import (
 )
 
 // indirectCallers adds to the direct hops the calls that may reach v under another key: those of
-// other repositories, which are heuristic, and those of the methods it overrides, which are dynamic.
+// other repositories (heuristic), of its overloads, and of the methods it overrides (dynamic).
 func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
 	bases, err := c.overridden(ctx, v)
 	if err != nil {
@@ -36,6 +36,9 @@ func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) 
 		return nil
 	}
 	linked, err := c.linkedTo(ctx, append([]*read.Vertex{v}, bases...), spec.Types)
+	if err == nil {
+		linked, err = c.ambiguousCalls(ctx, v, linked)
+	}
 	for i := 0; i < len(linked) && err == nil; i++ {
 		err = add(linked[i])
 	}
@@ -46,6 +49,36 @@ func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) 
 		for _, e := range edges {
 			if err := add(hop{from: bases[i], to: c.r.Vertex(e.Other), edge: e, depth: 1}); err != nil {
 				return err
+			}
+		}
+		return nil
+	})
+	return hops, err
+}
+
+// ambiguousCalls adds the calls that may mean any overload of v, and are stored with another one.
+func (c *call) ambiguousCalls(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
+	const overloads = 32 // looked for
+	s := v.Props.Symbol()
+	if f := graph.FamilyOf(v.Props.Lang); f != graph.FamilyJVM && v.Props.Lang != "csharp" ||
+		len(s.Descriptors) == 0 || s.Descriptors[len(s.Descriptors)-1].Kind != graph.MethodDesc {
+		return hops, nil
+	}
+	var others []*read.Vertex
+	for n := range overloads {
+		last := &s.Descriptors[len(s.Descriptors)-1]
+		if last.Disambiguator = ""; n > 0 {
+			last.Disambiguator = fmt.Sprint("+", n)
+		}
+		if other := c.r.Vertex(graph.IDOf(s.String())); other != v {
+			others = append(others, other)
+		}
+	}
+	err := c.r.Expand(ctx, others, callersSpec(v), func(i int, edges []graph.HalfEdge) error {
+		for _, e := range edges {
+			if caller := c.r.Vertex(e.Other); e.Resolution == graph.OverloadSet {
+				hops = append(hops, hop{from: v, to: caller, edge: e, depth: 1,
+					stored: read.EdgeID{Src: caller, Type: e.Type, Dst: others[i]}})
 			}
 		}
 		return nil
@@ -71,21 +104,11 @@ func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, 
 	return all[1:], nil
 }
 
-// families maps languages that call each other to one name.
-var families = map[string]string{"javascript": "typescript", "tsx": "typescript", "kotlin": "java",
-	"scala": "java", "c": "cpp", "swift": "cpp"}
-
-func family(language string) string {
-	if f, ok := families[language]; ok {
-		return f
-	}
-	return language
-}
-
 // repositoryPrivate reports whether the language keeps other repositories from calling v.
 func repositoryPrivate(v *graph.Vertex) bool {
-	f := family(v.Lang)
-	return v.Kind == graph.Function && !v.Has(graph.FlagExported) && (f == "go" || f == "typescript")
+	f := graph.FamilyOf(v.Lang)
+	return v.Kind == graph.Function && !v.Has(graph.FlagExported) &&
+		(f == graph.FamilyGo || f == graph.FamilyJavaScript)
 }
 
 // mayCall reports whether an unresolved call in caller can be a call of v.
@@ -94,8 +117,9 @@ func mayCall(caller, v *graph.Vertex) bool {
 		return false
 	}
 	// Code that is generated from Protobuf is called in every language.
-	return v.Lang == "" || caller.Lang == "" || v.Lang == "protobuf" ||
-		family(caller.Lang) == family(v.Lang)
+	shared := graph.FamilyOf(caller.Lang) & graph.FamilyOf(v.Lang)
+	return v.Lang == "protobuf" || shared&^graph.FamilyOther != 0 ||
+		v.Lang == "" || caller.Lang == "" || caller.Lang == v.Lang
 }
 
 // unresolvedCallers adds the gap for unresolved calls that are spelled like v and can reach it,

@@ -105,6 +105,7 @@ func (e *Env) relations(ctx context.Context, ref Ref, q question) (*Relations, e
 		return nil, err
 	}
 	out := &Relations{Symbol: c.r.Symbol(v)}
+	c.about = v.Props
 	out.Relations, err = c.oneHop(ctx, v, q.spec(v), q.indirect)
 	if err = c.cut(ctx, err); err != nil {
 		return nil, err

@@ -149,6 +149,8 @@ type call struct {
 	flows  *flows             // made on first use
 	// constant is set if the answer does not depend on the graph.
 	constant bool
+	// about is the symbol whose relations are asked for, if any.
+	about *graph.Vertex
 }
 
 // begin starts a question: it gets a reader of its own and the deadline.
@@ -221,7 +223,7 @@ func (c *call) end(repo string) *Trailer {
 		Cost: c.r.Cost()}
 	for i := range snap.Revisions {
 		rev := &snap.Revisions[i]
-		if !c.constant && (repo == "" || rev.Name == repo) {
+		if (repo == "" || rev.Name == repo) && c.affectedBy(rev) {
 			c.gap(GapSkippedFiles, rev.Skipped+rev.Partial, false,
 				"%s: %d files skipped, %d partially parsed", rev.Name, rev.Skipped, rev.Partial)
 		}

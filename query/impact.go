@@ -44,6 +44,7 @@ func (e *Env) Impact(ctx context.Context, ref Ref, maxDepth int) (*Relations, er
 		return nil, err
 	}
 	out := &Relations{Symbol: c.r.Symbol(start)}
+	c.about = start.Props
 	if out.Relations, err = c.impact(ctx, start, maxDepth); err != nil {
 		return nil, err
 	}
@@ -202,6 +203,14 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 	vs := []*read.Vertex{start}
 	callables := graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
 	more := false
+	for _, v := range w.seeds[1:] { // what the symbol holds
+		if v.Props != nil && callables.Has(v.Props.Kind) {
+			if more = len(vs) == most; more {
+				break
+			}
+			vs = append(vs, v)
+		}
+	}
 	for i := range out {
 		s := out[i].Symbol
 		if !callables.Has(s.Kind) {

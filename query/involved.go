@@ -1,6 +1,9 @@
 package query
 
-import "github.com/codegraphdb/codegraph/query/plan"
+import (
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/plan"
+)
 
 // involved returns the revisions for the trailer of a question about one repository, or about all
 // if repo is empty. An answer without symbols, such as a count, may come from any of them.
@@ -16,6 +19,14 @@ func (c *call) involved(repo string) []Revision {
 		}
 	}
 	return out
+}
+
+// affectedBy reports whether the skipped and partial files of a revision can affect the answer.
+func (c *call) affectedBy(rev *Revision) bool {
+	if v := c.about; v != nil && v.Lang != "protobuf" && rev.GapFamilies != 0 {
+		return rev.GapFamilies&graph.FamilyOf(v.Lang) != 0
+	}
+	return !c.constant
 }
 
 // readsGraph reports whether the rows of a query can depend on the graph.

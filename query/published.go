@@ -20,7 +20,14 @@ func (c *call) published(ctx context.Context, vs []*read.Vertex) ([]alias, error
 	var out []alias
 	var names []*read.Vertex
 	for _, v := range vs {
-		for _, id := range publicIDs(v.Props) {
+		ids := publicIDs(v.Props)
+		if len(ids) > 0 && len(vs) <= maxReexported && len(c.env.Snapshot.Revisions) > 1 {
+			var err error
+			if ids, err = c.reexports(ctx, v.Props, ids); err != nil {
+				return nil, err
+			}
+		}
+		for _, id := range ids {
 			names = append(names, c.r.Vertex(id))
 			out = append(out, alias{v, c.r.Vertex(id)})
 		}
@@ -33,18 +40,90 @@ func (c *call) published(ctx context.Context, vs []*read.Vertex) ([]alias, error
 	}), nil
 }
 
+// maxReexported is the most definitions of one step for which reexports is asked.
+const maxReexported = 64
+
+// reexports adds to ids the names that v has if a module that imports its module exports it again.
+// A module that defines the name itself does not.
+func (c *call) reexports(ctx context.Context, v *graph.Vertex, ids []graph.VertexID) (
+	[]graph.VertexID, error) {
+	module := v.Symbol()
+	n := slices.IndexFunc(module.Descriptors, func(d graph.Descriptor) bool {
+		return d.Kind != graph.NamespaceDesc
+	})
+	inner := module.Descriptors[n:]
+	module.Descriptors = module.Descriptors[:n]
+	importers, err := c.neighbours(ctx, []*read.Vertex{c.r.Vertex(graph.IDOf(module.String()))},
+		graph.ExpandSpec{In: true, Types: graph.NewEdgeSet(graph.Imports)})
+	if err != nil {
+		return nil, err
+	}
+	var moved []*read.Vertex
+	var names []graph.Symbol
+	for _, file := range importers {
+		if s, ok := moduleOf(module, v.Path, file.Props.Path); ok && file.Props.Repo == v.Repo {
+			s.Descriptors = slices.Concat(s.Descriptors, inner)
+			moved, names = append(moved, c.r.Vertex(graph.IDOf(s.String()))), append(names, s)
+		}
+	}
+	if err := c.r.Fetch(ctx, moved, false); err != nil {
+		return nil, err
+	}
+	for i, s := range names {
+		if moved[i].Props.Path == "" {
+			ids = appendPublicIDs(ids, s, v.ID)
+		}
+	}
+	return ids, nil
+}
+
+// moduleOf returns the module of another file of a package, given the module of one file.
+func moduleOf(module graph.Symbol, file, other string) (graph.Symbol, bool) {
+	var names []string
+	for _, d := range module.Descriptors {
+		names = append(names, d.Name)
+	}
+	name := strings.Join(names, "/")
+	switch module.Manager {
+	case graph.ManagerPython:
+		name = strings.ReplaceAll(name, ".", "/")
+	case graph.ManagerNPM, "cargo":
+	default:
+		return module, false
+	}
+	at := strings.LastIndex(file, name)
+	if at < 0 || name == "" || !strings.HasPrefix(other, file[:at]) {
+		return module, false
+	}
+	name, module.Descriptors = other[at:], nil
+	switch bare := strings.TrimSuffix(name, path.Ext(name)); module.Manager {
+	case graph.ManagerPython:
+		name = strings.ReplaceAll(strings.TrimSuffix(bare, "/__init__"), "/", ".")
+	case "cargo":
+		name = strings.TrimSuffix(bare, "/mod")
+	}
+	for part := range strings.SplitSeq(name, "/") {
+		module = module.Child(graph.NamespaceDesc, part)
+	}
+	return module, true
+}
+
 // publicIDs returns the ids that importers may give a definition, other than its own.
 func publicIDs(v *graph.Vertex) []graph.VertexID {
 	if v == nil || v.Path == "" || repositoryPrivate(v) {
 		return nil
 	}
-	var out []graph.VertexID
-	for _, s := range publicNames(v.Symbol()) {
+	return appendPublicIDs(nil, v.Symbol(), v.ID)
+}
+
+func appendPublicIDs(out []graph.VertexID, defined graph.Symbol,
+	own graph.VertexID) []graph.VertexID {
+	for _, s := range publicNames(defined) {
 		// A call does not tell whether it names a function, a class or a variable.
 		last := &s.Descriptors[len(s.Descriptors)-1]
 		for _, last.Kind = range []graph.DescriptorKind{graph.MethodDesc, graph.TypeDesc,
 			graph.TermDesc} {
-			if id := graph.IDOf(s.String()); id != v.ID && !slices.Contains(out, id) {
+			if id := graph.IDOf(s.String()); id != own && !slices.Contains(out, id) {
 				out = append(out, id)
 			}
 		}

@@ -223,7 +223,7 @@ func yields(v *graph.Vertex, typeName string, edge graph.EdgeType) bool {
 	words := strings.FieldsFunc(resultOf(v), func(r rune) bool {
 		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
 	})
-	if f := family(v.Lang); len(words) == 0 && f != "go" && f != "rust" { // it may be undeclared
+	if len(words) == 0 && v.Lang != "go" && v.Lang != "rust" { // it may be undeclared
 		return edge == graph.Instantiates || edge == graph.Calls
 	}
 	return slices.Contains(words, typeName) || slices.Contains(words, "Self")
@@ -242,7 +242,7 @@ func resultOf(v *graph.Vertex) string {
 	if open < 0 {
 		return ""
 	}
-	if v.Lang == "java" || v.Lang == "csharp" || family(v.Lang) == "cpp" && v.Lang != "swift" {
+	if v.Lang == "java" || v.Lang == "csharp" || v.Lang == "cpp" {
 		return signature[:open]
 	}
 	depth := 0

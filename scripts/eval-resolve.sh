@@ -2,9 +2,9 @@
 # usage: scripts/eval-resolve.sh
 # Judges how ingest resolves references against the languages' own compilers, on pinned repositories
 # or on REPO=dir. LANG_=go, typescript, python, java, c, cpp or rust restricts it to one language
-# (needed with REPO). The default is libraries and applications. SET=applications takes only these,
-# SET=other a second set of libraries, SET="name ..." with LANG_ any
-# others as the language's registry names them. SHOW=calls,keys prints mismatches, EACH=n so many of
+# (needed with REPO). The default is libraries and applications. SET=applications takes only
+# the latter, SET=other a second set of libraries, SET="name ..." with LANG_ any others as the
+# language's registry names them. SHOW=calls,keys,callers prints mismatches, EACH=n so many of
 # each cause; FAULT=1 plants a mistake into the resolvers, which the figures must show. EVAL=dir keeps
 # tools, sources and what the oracles said, so that a run that broke off goes on there. A step that
 # takes longer than LIMIT seconds (7200) ends with a message.

@@ -218,7 +218,10 @@ func sameExternal(key, ext string) bool {
 		return true
 	}
 	f := strings.Split(ext, " ")
-	const named = 3 // manager, package, name
+	const named = 3                               // manager, package, name
+	if len(f) == named && f[1] == "@types/node" { // it declares Node's own modules
+		f[1] = "node"
+	}
 	s, err := graph.ParseSymbol(key)
 	return err == nil && len(f) == named && s.Manager == f[0] && s.Package == f[1] && s.Name() == f[2]
 }

@@ -41,7 +41,7 @@ func ingestTree(ctx context.Context, dir string, dropReceivers bool) (*facts, er
 		return nil, fmt.Errorf("%s: ingest found no definition", dir)
 	}
 	f.revision = query.Revision{Repo: 1, Name: p.Name, Skipped: uint64(report.SkippedCode),
-		Partial: uint64(report.PartialAll)}
+		Partial: uint64(report.PartialAll), GapFamilies: report.GapFamilies}
 	return f, nil
 }
 

@@ -118,7 +118,8 @@ func runCase(t *testing.T, opts Options, arg string) (Result, []string, string) 
 func TestAllRight(t *testing.T) {
 	got, missed, out := runCase(t, Options{}, writeCase(t))
 	want := Result{Language: "go", Repository: "case", Files: 1, Found: Score{Right: 7},
-		Keys: Score{Right: 7}, LeftOut: 1, Calls: Score{Right: 2}, External: Score{Right: 1},
+		Answers: Answers{Functions: 4, Complete: 4},
+		Keys:    Score{Right: 7}, LeftOut: 1, Calls: Score{Right: 2}, External: Score{Right: 1},
 		Unbound: 1, Implements: Score{Right: 2}, Imports: Score{Right: 1}, References: Score{Right: 3}}
 	if got != want || len(missed) > 0 {
 		t.Errorf("got  %+v, missed %v\nwant %+v\n%s", got, missed, want, out)
@@ -220,5 +221,25 @@ func TestConfirm(t *testing.T) {
 		Calls: map[[2]int]bool{{0, 1}: true, {0, 2}: true, {1, 0}: true}}
 	if got := o.Confirm(other); got != (Confirmed{Definitions: 3, Calls: 1}) {
 		t.Errorf("of what another graph says %+v is confirmed", got)
+	}
+}
+
+// TestLackingCallers checks that a complete answer without a call that the compiler knows misses
+// the bar of applications.
+func TestLackingCallers(t *testing.T) {
+	app := func(edits ...string) string {
+		return strings.Replace(writeCase(t, edits...), "go=", "go-app=", 1)
+	}
+	if _, missed, out := runCase(t, Options{}, app()); len(missed) > 0 {
+		t.Errorf("missed %v\n%s", missed, out)
+	}
+	got, missed, out := runCase(t, Options{}, app(`"dyn":"function value"`,
+		`"to":{"path":"p.go","at":"@1:run"}`))
+	if got.Answers != (Answers{Functions: 4, Complete: 4, Lacking: 1}) ||
+		!slices.Equal(missed, []string{"go_applications_complete_is_true"}) {
+		t.Errorf("%+v, missed %v\n%s", got.Answers, missed, out)
+	}
+	if got, _, out = runCase(t, Options{DropReceivers: true}, app()); got.Answers.Complete != 2 {
+		t.Errorf("with an unresolved call of M: %+v\n%s", got.Answers, out)
 	}
 }

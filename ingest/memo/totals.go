@@ -8,17 +8,36 @@ type Totals struct {
 
 	// Counts selects the skipped files that Skipped counts; nil selects all.
 	Counts func(path, language, reason string) bool
+	// Families tells which languages a skipped or partial file affects; it may be nil.
+	Families func(path, language, reason string) graph.LanguageSet
 
-	vertices map[graph.VertexID]int // files that describe each
+	gaps     map[graph.LanguageSet]int // files that affect each set
+	vertices map[graph.VertexID]int    // files that describe each
 }
 
 // Vertices returns how many distinct vertices there are.
 func (t *Totals) Vertices() int { return len(t.vertices) }
 
+// GapFamilies returns the languages that the skipped and partial files affect.
+func (t *Totals) GapFamilies() (all graph.LanguageSet) {
+	for set, files := range t.gaps {
+		if files > 0 {
+			all |= set
+		}
+	}
+	return all
+}
+
+func (t *Totals) countGap(f *File, sign int) {
+	if t.Families != nil {
+		t.gaps[t.Families(f.Path, f.Tally.Lang, f.Tally.Reason)] += sign
+	}
+}
+
 // Count adds what a file says, or with -1 takes it away.
 func (t *Totals) Count(f *File, sign int) {
 	if t.vertices == nil {
-		t.vertices = map[graph.VertexID]int{}
+		t.vertices, t.gaps = map[graph.VertexID]int{}, map[graph.LanguageSet]int{}
 	}
 	y := &f.Tally
 	for _, v := range y.Vertices {
@@ -38,10 +57,12 @@ func (t *Totals) Count(f *File, sign int) {
 	case y.Status == graph.StatusSkipped:
 		if t.Counts == nil || t.Counts(f.Path, y.Lang, y.Reason) {
 			t.Skipped += sign
+			t.countGap(f, sign)
 		}
 		return
 	case y.Status == graph.StatusPartial:
 		t.Partial += sign
+		t.countGap(f, sign)
 	}
 	if y.Lang != "" {
 		t.Lines += sign * int(y.Lines)

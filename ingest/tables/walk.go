@@ -255,7 +255,9 @@ func (w *walker) member(obj value, i int, want want) value {
 		if x, on := w.inType(obj.typ, name, want); x != nil { // the tree adds to it
 			return w.valueOf(x, on, i, want)
 		}
-		v.ent = w.farther(e, name)
+		if v.ent = w.farther(e, name); obj.named && want == aPath { // the path goes on
+			return w.valueOf(v.ent, typ{}, i, want)
+		}
 	case e.isRoom() && obj.named:
 		if w.rules.reexports && string(name) == "super" {
 			return w.valueOf(e.outer, typ{}, i, want)

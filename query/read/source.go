@@ -98,6 +98,8 @@ type Revision struct {
 	Skipped    uint64 // files not parsed
 	Partial    uint64 // files parsed in part
 	Unresolved uint64 // calls whose target is not known
+	// GapFamilies are those whose code the skipped and partial files may call; zero means any.
+	GapFamilies graph.LanguageSet
 
 	Indexed bool     // every file has a search document
 	Models  []string // and vectors of these models

@@ -1294,14 +1294,17 @@ func (x *Seal) GetLogIndex() uint64 {
 
 // Stats are what a revision says of itself.
 type Stats struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Files         uint64                 `protobuf:"varint,1,opt,name=files,proto3" json:"files,omitempty"`
-	SkippedFiles  uint64                 `protobuf:"varint,2,opt,name=skipped_files,json=skippedFiles,proto3" json:"skipped_files,omitempty"`
-	PartialFiles  uint64                 `protobuf:"varint,3,opt,name=partial_files,json=partialFiles,proto3" json:"partial_files,omitempty"`
-	Lines         uint64                 `protobuf:"varint,4,opt,name=lines,proto3" json:"lines,omitempty"`
-	Vertices      uint64                 `protobuf:"varint,5,opt,name=vertices,proto3" json:"vertices,omitempty"`
-	Edges         uint64                 `protobuf:"varint,6,opt,name=edges,proto3" json:"edges,omitempty"`
-	Unresolved    uint64                 `protobuf:"varint,7,opt,name=unresolved,proto3" json:"unresolved,omitempty"`
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Files        uint64                 `protobuf:"varint,1,opt,name=files,proto3" json:"files,omitempty"`
+	SkippedFiles uint64                 `protobuf:"varint,2,opt,name=skipped_files,json=skippedFiles,proto3" json:"skipped_files,omitempty"`
+	PartialFiles uint64                 `protobuf:"varint,3,opt,name=partial_files,json=partialFiles,proto3" json:"partial_files,omitempty"`
+	Lines        uint64                 `protobuf:"varint,4,opt,name=lines,proto3" json:"lines,omitempty"`
+	Vertices     uint64                 `protobuf:"varint,5,opt,name=vertices,proto3" json:"vertices,omitempty"`
+	Edges        uint64                 `protobuf:"varint,6,opt,name=edges,proto3" json:"edges,omitempty"`
+	Unresolved   uint64                 `protobuf:"varint,7,opt,name=unresolved,proto3" json:"unresolved,omitempty"`
+	// The language families whose code the skipped and partial files may call, as a
+	// graph.LanguageSet. Zero means any.
+	GapFamilies   uint32 `protobuf:"varint,8,opt,name=gap_families,json=gapFamilies,proto3" json:"gap_families,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1381,6 +1384,13 @@ func (x *Stats) GetEdges() uint64 {
 func (x *Stats) GetUnresolved() uint64 {
 	if x != nil {
 		return x.Unresolved
+	}
+	return 0
+}
+
+func (x *Stats) GetGapFamilies() uint32 {
+	if x != nil {
+		return x.GapFamilies
 	}
 	return 0
 }
@@ -1816,7 +1826,7 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\tlog_index\x18\x01 \x01(\x04R\blogIndex\">\n" +
 	"\x04Seal\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x1b\n" +
-	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\"\xcf\x01\n" +
+	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\"\xf2\x01\n" +
 	"\x05Stats\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x04R\x05files\x12#\n" +
 	"\rskipped_files\x18\x02 \x01(\x04R\fskippedFiles\x12#\n" +
@@ -1826,7 +1836,8 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\x05edges\x18\x06 \x01(\x04R\x05edges\x12\x1e\n" +
 	"\n" +
 	"unresolved\x18\a \x01(\x04R\n" +
-	"unresolved\"\x81\x02\n" +
+	"unresolved\x12!\n" +
+	"\fgap_families\x18\b \x01(\rR\vgapFamilies\"\x81\x02\n" +
 	"\rCommitRequest\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\x12/\n" +
