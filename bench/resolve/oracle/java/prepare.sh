@@ -16,7 +16,7 @@ DEPENDENCY=org.apache.maven.plugins:maven-dependency-plugin:3.8.1
 case ${SET:-} in
 '') artefacts=(com.google.code.gson:gson:2.11.0 org.apache.commons:commons-lang3:3.17.0
 	com.google.guava:guava:33.3.1-jre) ;;
-applications) artefacts=(io.zipkin:zipkin-server:3.4.2 org.gaul:s3proxy:2.4.1) ;;
+applications) artefacts=(org.gaul:s3proxy:2.4.1) ;;
 other) artefacts=(org.jsoup:jsoup:1.18.1 com.fasterxml.jackson.core:jackson-databind:2.17.2
 	io.vavr:vavr:0.10.4 com.github.ben-manes.caffeine:caffeine:3.1.8) ;;
 *) read -ra artefacts <<<"$SET" ;;
