@@ -10,9 +10,7 @@ COPY . .
 ARG VERSION=unknown
 ENV GOCACHE=/cache
 RUN --mount=type=cache,target=/cache \
-    go build -o /out/ -tags 'grpcnotrace netgo osusergo' \
-        -ldflags "-s -w -X main.version=$VERSION -linkmode external -extldflags -static" \
-        ./cmd/codegraphd ./cmd/cgctl \
+    scripts/build.sh /out "$VERSION" static \
     && mkdir /empty \
     && echo 'codegraph:x:65532:65532::/var/lib/codegraph:/sbin/nologin' > /passwd
 
@@ -36,6 +34,6 @@ COPY --from=build --chown=65532:65532 /empty /var/lib/codegraph
 COPY LICENSE NOTICE THIRD_PARTY_NOTICES /licenses/
 ENV HOME=/var/lib/codegraph CODEGRAPH_DATA_DIR=/var/lib/codegraph CODEGRAPH_WORKERS=0
 USER 65532:65532
-EXPOSE 7600
+EXPOSE 7600 7604
 ENTRYPOINT ["/codegraphd"]
 CMD ["start"]

@@ -1,13 +1,11 @@
-# `make` alone lists the targets. Build flags are Go's defaults everywhere, so that the C grammars
-# of tree-sitter are compiled once and every target finds them in the build cache. A tag changes
-# nothing for C: grpcnotrace leaves gRPC's trace pages out, and with them 5 MB of templates.
+# `make` alone lists the targets. Keep Go's default build flags, so that the C grammars of
+# tree-sitter are compiled once and every target finds them in the build cache.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
-LDFLAGS := -s -w -X main.version=$(VERSION)
 BUF     := bin/tools/node_modules/.bin/buf
 TEST_TIMEOUT ?= 20m
 NODES   ?= 3
@@ -20,8 +18,7 @@ help: ## list the targets
 
 .PHONY: build
 build: ## build bin/codegraphd and bin/cgctl; TAGS=full includes all languages
-	@mkdir -p bin
-	go build -tags 'grpcnotrace $(TAGS)' -ldflags '$(LDFLAGS)' -o bin/ ./cmd/codegraphd ./cmd/cgctl
+	TAGS='$(TAGS)' scripts/build.sh bin '$(VERSION)'
 
 .PHONY: dist
 dist: ## build static Linux archives and checksums into dist/: ARCHS='amd64 arm64'

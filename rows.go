@@ -52,12 +52,14 @@ func (c *Client) Query(ctx context.Context, req *queryv1.ExecuteRequest) (*Rows,
 func (c *Client) execution(req *queryv1.ExecuteRequest) *queryv1.ExecuteRequest {
 	out := &queryv1.ExecuteRequest{Query: req.GetQuery(), Parameters: req.GetParameters(),
 		Options: &queryv1.ReadOptions{}, RequestId: req.GetRequestId(),
-		ResumeToken: req.GetResumeToken()}
+		ResumeToken: req.GetResumeToken(), ReadOnly: req.GetReadOnly()}
 	if o := req.GetOptions(); o != nil {
 		proto.Merge(out.Options, o)
 	}
 	c.session(out.Options)
-	if len(out.RequestId) == 0 {
+	if out.ReadOnly {
+		out.RequestId = []byte{0} // a node that ignores read_only refuses to write under this id
+	} else if len(out.RequestId) == 0 {
 		out.RequestId = NewTransactionID()
 	}
 	return out

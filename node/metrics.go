@@ -57,7 +57,7 @@ func newMetrics(n *Node) *metrics {
 		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
 			Drift: n.meta.oracle.Drift, Transactions: n.servers.txns.Counts,
 			Queries: n.servers.queries.Counts, Topology: n.servers.shape.Size})
-	m.service = newServiceMetrics(n, m.registry, buckets)
+	m.service = newServiceMetrics(n, m.registry)
 	return m
 }
 

@@ -16,31 +16,25 @@ import (
 
 // serviceMetrics have the generic names that dashboards for any service expect.
 type serviceMetrics struct {
-	requests   *prometheus.CounterVec
-	durations  *prometheus.HistogramVec
+	*RequestMetrics
 	operations *prometheus.CounterVec
 }
 
-func newServiceMetrics(n *Node, registry *prometheus.Registry, buckets []float64) *serviceMetrics {
+func newServiceMetrics(n *Node, registry *prometheus.Registry) *serviceMetrics {
 	m := &serviceMetrics{
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "http_requests_total",
-			Help: "Requests on the client port (gRPC over HTTP/2), by outcome."}, []string{"outcome"}),
-		durations: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "http_request_duration_seconds", Buckets: buckets,
-			Help: "Latency of requests on the client port, by API: query, write, ingest or other."},
-			[]string{"api"}),
+		RequestMetrics: newRequestMetrics(registry),
 		operations: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "graph_operations_total",
 			Help: "Successful requests to the query, write and ingest APIs."}, []string{"api"}),
 	}
 	// A counter that appears with its first event has no rate for that event.
 	for _, outcome := range []string{"ok", "internal", "unavailable", "deadline"} {
-		m.requests.WithLabelValues(outcome)
+		m.requests.WithLabelValues(outcome, grpcRoute, "")
 	}
 	clients := &countingListener{Listener: n.servers.clientL}
 	if n.opts.Host.NewServer == nil {
 		n.servers.clientL = clients
 	}
-	registry.MustRegister(m.requests, m.durations, m.operations,
+	registry.MustRegister(m.operations,
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "active_connections",
 			Help: "Open connections to the client port."}, clients.count),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "memory_usage_bytes",
@@ -55,8 +49,8 @@ func (m *serviceMetrics) observe(method, outcome string, seconds float64) {
 	} else if outcome == "ok" {
 		m.operations.WithLabelValues(api).Inc()
 	}
-	m.requests.WithLabelValues(outcome).Inc()
-	m.durations.WithLabelValues(api).Observe(seconds)
+	m.requests.WithLabelValues(outcome, grpcRoute, "").Inc()
+	m.durations.WithLabelValues(api, grpcRoute).Observe(seconds)
 }
 
 func goMemory() float64 {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/health"
+	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/backups"
@@ -94,6 +95,8 @@ type servers struct {
 	queries              *queries.Server
 	backups              *backups.Service
 	tracer               *tracing.Tracer
+	inProcess            *bufconn.Listener
+	inProcessOnce        sync.Once
 }
 
 // Start opens the data directory, binds the ports and begins to serve. It returns before the node
@@ -197,6 +200,7 @@ func (n *Node) open() (err error) {
 }
 
 func (n *Node) listenAll() (err error) {
+	n.servers.inProcess = bufconn.Listen(256 << 10)
 	if n.servers.clientL, err = n.listen("listen-client", n.opts.ListenClient); err != nil {
 		return err
 	}

@@ -28,11 +28,7 @@ for arch in "$@"; do
 		exit 1
 	fi
 	name=codegraph-$version-linux-$arch
-	# netgo and osusergo avoid the parts of libc that load shared libraries at run time.
-	CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch go build -o "$stage/$name/" \
-		-tags "grpcnotrace netgo osusergo ${TAGS:-}" \
-		-ldflags "-s -w -X main.version=$version -linkmode external -extldflags -static" \
-		./cmd/codegraphd ./cmd/cgctl
+	CC=$cc CGO_ENABLED=1 GOOS=linux GOARCH=$arch scripts/build.sh "$stage/$name" "$version" static
 	dynamic=$(readelf -d "$stage/$name"/*)
 	if [[ $dynamic == *NEEDED* ]]; then
 		echo "dist: the $arch binaries are not static" >&2

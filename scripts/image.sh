@@ -77,7 +77,7 @@ pack() {
 base "$stage/codegraphd" /var/lib/codegraph codegraphd cgctl
 pack codegraphd /var/lib/codegraph --config.entrypoint /codegraphd --config.cmd start \
 	--config.env CODEGRAPH_DATA_DIR=/var/lib/codegraph --config.env CODEGRAPH_WORKERS=0 \
-	--config.exposedports 7600/tcp
+	--config.exposedports 7600/tcp --config.exposedports 7604/tcp
 
 worker=$stage/codegraph-worker
 base "$worker" /var/cache/codegraph cgctl

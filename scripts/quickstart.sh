@@ -60,10 +60,13 @@ say "6. Which code does this? (text and vector search)"
 run search "retry a request after the leader changed" --limit 5
 run node list
 
+console=$(bin/cgctl dev status -o json | sed -n 's/.*"http_address": "\(.*\)".*/\1/p' | sed 1q)
+
 cat <<EOF
 
 Done in $((SECONDS - began)) s; the $nodes nodes are still running. Next steps:
-
+${console:+
+  http://$console/ui/                the web console}
   bin/cgctl shell                          interactive Cypher shell
   bin/cgctl callees $top
   bin/cgctl query 'MATCH (a:Function)-[:CALLS*1..3]->(b) RETURN b.qualified_name LIMIT 10'

@@ -115,7 +115,7 @@ func (a *app) command() *cobra.Command {
 		&cobra.Group{ID: "cluster", Title: "Manage the cluster:"})
 	a.addGroup(root, "ask", a.queryCommand(), a.shellCommand(), a.explainCommand(),
 		a.symbolCommand(), a.searchCommand(), a.similarCommand(), a.callersCommand(),
-		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand())
+		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand(), a.mcpCommand())
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
 		a.rebalanceCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(),

@@ -12,6 +12,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"gopkg.in/yaml.v3"
+
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 // invocation is one run of cgctl in this process.
@@ -127,7 +129,7 @@ func TestReadOptions(t *testing.T) {
 		t.Errorf("options %v", o)
 	}
 	for name, want := range map[string]string{"n": "3", "s": "x=y", "l": "[1, a, 2.5, null]"} {
-		if got := valueText(n.params[name]); got != want {
+		if got := render.Value(n.params[name]); got != want {
 			t.Errorf("parameter %s is %s, want %s", name, got, want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 const (
@@ -150,7 +151,7 @@ func (a *app) createToken(ctx context.Context, c *codegraph.Client, user string,
 	if a.flags.output == formatTable {
 		_, err = fmt.Fprintln(a.out, resp.GetSecret())
 	} else {
-		err = a.printValue(protoJSON{resp})
+		err = a.printValue(render.Message{Proto: resp})
 	}
 	return resp.GetSecret(), err
 }

@@ -49,7 +49,7 @@ func (a *app) devCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return a.devUp(cmd, &d, args) }}
 	up.Flags().IntVar(&d.nodes, "nodes", devNodes, "number of nodes")
 	up.Flags().IntVar(&d.basePort, "base-port", devBasePort,
-		"first port; node k uses four ports starting at base + 10(k-1)")
+		"first port; node k uses five ports starting at base + 10(k-1)")
 	down := &cobra.Command{Use: "down", Short: "Stop the local cluster and keep its data",
 		Example: "  cgctl dev down --purge",
 		Args:    cobra.NoArgs,
@@ -110,6 +110,9 @@ func (a *app) devUp(cmd *cobra.Command, d *devFlags, args []string) error {
 	if err := a.printDev(c.Status(ctx)); err != nil {
 		return err
 	}
+	if address := c.HTTPAddress(0); address != "" {
+		a.note("console: http://%s/ui/", address)
+	}
 	flag := ""
 	if d.dir != devDir {
 		flag = " --dir " + d.dir
@@ -123,7 +126,7 @@ func (a *app) devCluster(cmd *cobra.Command, d *devFlags, args []string) (*local
 	error) {
 	if !localcluster.Exists(d.dir) {
 		return localcluster.New(d.dir, localcluster.Options{Nodes: d.nodes, BasePort: d.basePort,
-			TLS: !a.flags.insecure, Insecure: a.flags.insecure, Args: args})
+			TLS: !a.flags.insecure, Insecure: a.flags.insecure, HTTP: true, Args: args})
 	}
 	c, err := localcluster.Open(d.dir)
 	if err != nil {

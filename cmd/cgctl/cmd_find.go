@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 func (a *app) pathCommand() *cobra.Command {
@@ -57,9 +58,9 @@ func pathTable(p *queryv1.PathValue) *table {
 		edge, at := "", ""
 		if i > 0 && i <= len(p.GetEdges()) {
 			e := p.GetEdges()[i-1]
-			edge, at = e.GetType(), sites(e)
+			edge, at = e.GetType(), render.Sites(e)
 		}
-		t.add(i, edge, s.GetKind(), title(s), place(s), at, s.GetRepo())
+		t.add(i, edge, s.GetKind(), render.Name(s), render.Location(s), at, s.GetRepo())
 	}
 	return t
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/cmd/cgctl/shell"
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
@@ -141,7 +142,7 @@ func resultTable(res *codegraph.Result) *table {
 	for _, row := range res.Rows {
 		cells := make([]any, len(row))
 		for i, v := range row {
-			cells[i] = valueText(v)
+			cells[i] = render.Value(v)
 			if !isNumber(v) {
 				t.right[i] = false
 			}

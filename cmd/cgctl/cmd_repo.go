@@ -18,6 +18,7 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
@@ -258,9 +259,9 @@ type jsonLines struct{ out *bufio.Writer }
 func (j *jsonLines) write(m *queryv1.ExportResponse) error {
 	line := map[string]any{}
 	if s := m.GetSymbol(); s != nil {
-		line["symbol"] = protoJSON{s}
+		line["symbol"] = render.Message{Proto: s}
 	} else {
-		line["edge"] = protoJSON{m.GetEdge()}
+		line["edge"] = render.Message{Proto: m.GetEdge()}
 	}
 	b, err := json.Marshal(line)
 	if err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 const refHelp = `
@@ -19,57 +19,19 @@ const refHelp = `
 SYMBOL is a symbol key, a qualified name or a suffix of one (Scheduler.scheduleOne), or path:line.
 Type#method, Type::method, name() and the full name of an external symbol (fmt.Sprintf) also work.`
 
-// place is where a symbol stands.
-func place(s *queryv1.Symbol) string {
-	switch {
-	case s.GetPath() == "":
-		return ""
-	case s.GetLine() == 0:
-		return s.GetPath()
-	}
-	return fmt.Sprintf("%s:%d", s.GetPath(), s.GetLine())
-}
-
-// title is a symbol's name for people.
-func title(s *queryv1.Symbol) string {
-	for _, name := range []string{s.GetQualifiedName(), s.GetName(), s.GetKey()} {
-		if name != "" {
-			return name
-		}
-	}
-	return s.GetId()
-}
-
 func symbolTable(symbols []*queryv1.Symbol) *table {
 	t := newTable("KIND", "NAME", "LOCATION", "REPO")
 	for _, s := range symbols {
-		t.add(s.GetKind(), title(s), place(s), s.GetRepo())
+		t.add(s.GetKind(), render.Name(s), render.Location(s), s.GetRepo())
 	}
 	return t
-}
-
-const shownSites = 3
-
-// sites lists the first places of an edge.
-func sites(e *queryv1.Edge) string {
-	var parts []string
-	for i, s := range e.GetSites() {
-		if i == shownSites {
-			break
-		}
-		parts = append(parts, fmt.Sprintf("%s:%d", s.GetPath(), s.GetLine()))
-	}
-	if more := int(e.GetCount()) - len(parts); more > 0 && len(parts) > 0 {
-		parts = append(parts, fmt.Sprintf("+%d", more))
-	}
-	return strings.Join(parts, " ")
 }
 
 func relationTable(relations []*queryv1.Relation) *table {
 	t := newTable("KIND", "NAME", "LOCATION", "AT", "RESOLUTION", "REPO")
 	for _, r := range relations {
 		s, e := r.GetSymbol(), r.GetEdge()
-		t.add(s.GetKind(), title(s), place(s), sites(e), e.GetResolution(), s.GetRepo())
+		t.add(s.GetKind(), render.Name(s), render.Location(s), render.Sites(e), e.GetResolution(), s.GetRepo())
 	}
 	return t
 }
@@ -78,7 +40,7 @@ func impactTable(relations []*queryv1.Relation) *table {
 	t := newTable("DEPTH", "EDGE", "KIND", "NAME", "LOCATION", "REPO").numbers(0)
 	for _, r := range relations {
 		s := r.GetSymbol()
-		t.add(r.GetDepth(), r.GetEdge().GetType(), s.GetKind(), title(s), place(s), s.GetRepo())
+		t.add(r.GetDepth(), r.GetEdge().GetType(), s.GetKind(), render.Name(s), render.Location(s), s.GetRepo())
 	}
 	return t
 }
@@ -92,7 +54,7 @@ func neighborTable(id string, relations []*queryv1.Relation) *table {
 		if e.GetSourceId() == id {
 			direction = "out"
 		}
-		t.add(e.GetType(), direction, s.GetKind(), title(s), place(s), sites(e), e.GetResolution(),
+		t.add(e.GetType(), direction, s.GetKind(), render.Name(s), render.Location(s), render.Sites(e), e.GetResolution(),
 			s.GetRepo())
 	}
 	return t
@@ -103,11 +65,11 @@ func (a *app) subject(s *queryv1.Symbol) {
 	if s == nil {
 		return
 	}
-	at := place(s)
+	at := render.Location(s)
 	if at == "" {
 		at = "not ingested"
 	}
-	a.note("%s %s %s", s.GetKind(), title(s), at)
+	a.note("%s %s %s", s.GetKind(), render.Name(s), at)
 }
 
 // related prints an answer that lists relations of a symbol.
@@ -178,8 +140,8 @@ func symbolDetails(s *queryv1.Symbol) *table {
 		}
 	}
 	add("kind", s.GetKind())
-	add("name", title(s))
-	add("location", place(s))
+	add("name", render.Name(s))
+	add("location", render.Location(s))
 	add("signature", s.GetSignature())
 	add("repository", s.GetRepo())
 	add("language", s.GetLanguage())

@@ -12,6 +12,7 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/cmd/cgctl/rollout"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 func (a *app) upgradeCommand() *cobra.Command {
@@ -109,7 +110,7 @@ func (a *app) upgradeStatus(ctx context.Context, c *codegraph.Client) error {
 func (a *app) printUpgrade(resp *adminv1.GetClusterVersionResponse, report *rolloutReport) error {
 	if a.flags.output != formatTable {
 		var fields map[string]any
-		raw, err := json.Marshal(protoJSON{resp})
+		raw, err := json.Marshal(render.Message{Proto: resp})
 		if err == nil {
 			err = json.Unmarshal(raw, &fields)
 		}

@@ -41,11 +41,13 @@ func (a *app) watchCommand() *cobra.Command {
 
 // watch keeps a repository as its work tree is.
 type watch struct {
-	app    *app
-	client *codegraph.Client
-	path   string
-	name   string
-	index  codegraph.SearchIndexing
+	app     *app
+	client  *codegraph.Client
+	path    string
+	name    string
+	index   codegraph.SearchIndexing
+	replace bool   // take the name even if the stored revision is unrelated
+	ready   func() // if set, is called after the first ingest
 
 	events  *saves.Watcher
 	state   *ingest.State
@@ -65,7 +67,11 @@ func (w *watch) run(ctx context.Context) error {
 	if err := w.whole(ctx, &saves.Batch{First: time.Now()}); err != nil {
 		return err
 	}
-	fmt.Fprintln(w.app.err, "# watching; press Ctrl-C to stop")
+	if w.ready != nil {
+		w.ready()
+	} else {
+		fmt.Fprintln(w.app.err, "# watching; press Ctrl-C to stop")
+	}
 	for {
 		b, err := w.events.Next(ctx)
 		if err != nil {
@@ -151,8 +157,8 @@ func (w *watch) whole(ctx context.Context, b *saves.Batch) error {
 	}
 	p := newProgress(w.app.err)
 	done, err := w.app.takeIn(ctx, w.client, project, taking{open: codegraph.OpenOptions{
-		Repo: w.name, Revision: project.Revision, MakeCurrent: true, Index: w.index}, show: p.show,
-		state: w.state, last: last, live: true})
+		Repo: w.name, Revision: project.Revision, MakeCurrent: true, Replace: w.replace, Index: w.index},
+		show: p.show, state: w.state, last: last, live: true})
 	p.end()
 	if err != nil {
 		return err

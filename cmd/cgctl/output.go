@@ -8,9 +8,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
@@ -117,7 +117,7 @@ func (a *app) print(m proto.Message, t func() *table) error {
 	if a.flags.output == formatTable {
 		return a.printTable(t())
 	}
-	return a.printValue(protoJSON{m})
+	return a.printValue(render.Message{Proto: m})
 }
 
 // printValue writes a value as JSON or YAML.
@@ -139,14 +139,6 @@ func (a *app) printValue(v any) error {
 	}
 	_, err = a.out.Write(raw)
 	return err
-}
-
-// protoJSON is a message that marshals under its protobuf names, unset fields included.
-type protoJSON struct{ proto.Message }
-
-// MarshalJSON returns the canonical JSON form.
-func (m protoJSON) MarshalJSON() ([]byte, error) {
-	return protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(m.Message)
 }
 
 // printLine writes a value as one line of JSON, for answers that go on.

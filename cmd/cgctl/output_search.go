@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
@@ -13,7 +14,7 @@ func matchTable(resp *queryv1.SearchResponse) *table {
 	t := newTable("KIND", "NAME", "LOCATION", "REPO", "SCORE").numbers(4)
 	for i, score := range resp.GetScores()[:min(len(resp.GetScores()), len(resp.GetSymbols()))] {
 		s := resp.GetSymbols()[i]
-		t.add(s.GetKind(), title(s), place(s), s.GetRepo(),
+		t.add(s.GetKind(), render.Name(s), render.Location(s), s.GetRepo(),
 			fmt.Sprintf("%.3f", score))
 		if i < len(resp.GetExplanations()) {
 			t.addBelow(explanation(resp.GetExplanations()[i]))

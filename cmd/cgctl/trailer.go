@@ -8,6 +8,7 @@ import (
 
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 // readOptions returns the options of a read. Under a table, the trailer names only the repositories
@@ -53,7 +54,7 @@ func (a *app) filteredTrailer(count, received int, noun string, t *queryv1.Trail
 	}
 	var err error
 	for _, g := range t.GetGaps() {
-		a.note("gap: %s", gapText(g))
+		a.note("gap: %s", render.Gap(g))
 		if g.GetPartial() && !a.asked(g, received) {
 			err = errPartial
 		}
@@ -142,19 +143,4 @@ func elapsed(micros uint64) string {
 		return fmt.Sprintf("%d ms", micros/1000)
 	}
 	return fmt.Sprintf("%.1f s", float64(micros)/1e6)
-}
-
-func gapText(g *queryv1.Gap) string {
-	cause := strings.TrimPrefix(g.GetCause().String(), "GAP_CAUSE_")
-	text := strings.ReplaceAll(strings.ToLower(cause), "_", " ")
-	if g.GetCount() > 0 {
-		text += fmt.Sprintf(" (%d)", g.GetCount())
-	}
-	if g.GetDetail() != "" {
-		text += ": " + g.GetDetail()
-	}
-	if g.GetPartial() {
-		text += "; the result is truncated"
-	}
-	return text
 }

@@ -54,7 +54,8 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{Use: "codegraphd", Short: "Run a node of a codegraph cluster",
 		Example:      "  codegraphd dev",
 		SilenceUsage: true, SilenceErrors: true, Version: version}
-	root.AddCommand(c.startCommand(), c.devCommand(), salvageCommand(), versionCommand())
+	root.AddCommand(c.startCommand(), c.devCommand(), c.gatewayCommand(), salvageCommand(),
+		versionCommand())
 	return root
 }
 
@@ -120,25 +121,37 @@ func (c *command) devCommand() *cobra.Command {
 		if flags["cluster-name"] == "" {
 			flags["cluster-name"] = "dev"
 		}
+		if o, err := settings.Load(flags, c.getenv); err == nil && !o.HTTPChosen {
+			flags["listen-http"] = devHTTPAddress(&o)
+		}
 		return c.start(flags)
 	}
 	return cmd
+}
+
+// load reads the settings and creates the logger.
+func (c *command) load(flags map[string]string) (settings.Options, error) {
+	opts, err := settings.Load(flags, c.getenv)
+	if err != nil {
+		return opts, err
+	}
+	var level slog.Level
+	if err := level.UnmarshalText([]byte(opts.LogLevel)); err != nil {
+		return opts, graph.Errorf("codegraphd.start", graph.KindInvalid, "log-level: %w", err)
+	}
+	opts.Version = version
+	opts.Logger = slog.New(slog.NewJSONHandler(c.stderr, &slog.HandlerOptions{Level: level}))
+	return opts, nil
 }
 
 func (c *command) start(flags map[string]string) error {
 	if planted.Built {
 		fmt.Fprintln(c.stderr, "codegraphd: built with chaosbug: it makes mistakes if told to")
 	}
-	opts, err := settings.Load(flags, c.getenv)
+	opts, err := c.load(flags)
 	if err != nil {
 		return err
 	}
-	var level slog.Level
-	if err := level.UnmarshalText([]byte(opts.LogLevel)); err != nil {
-		return graph.Errorf("codegraphd.start", graph.KindInvalid, "log-level: %w", err)
-	}
-	opts.Version = version
-	opts.Logger = slog.New(slog.NewJSONHandler(c.stderr, &slog.HandlerOptions{Level: level}))
 	running, end := context.WithCancel(context.Background())
 	defer end()
 	go limitMemory(running, opts.MemoryLimit)
@@ -156,6 +169,10 @@ func (c *command) start(flags map[string]string) error {
 	}
 	go cleanClones(running, &opts, n.SourceURLs)
 	opts.WorkerToken = n.WorkerToken()
+	stopHTTP, err := serveNodeHTTP(n, &opts)
+	if err != nil {
+		return errors.Join(err, n.Stop())
+	}
 	w, err := startWorkers(besideThis("cgctl"), opts, n.AwaitJob)
 	if err != nil {
 		return errors.Join(err, n.Stop())
@@ -167,6 +184,7 @@ func (c *command) start(flags map[string]string) error {
 		case <-hangups:
 			n.Reload()
 		case <-signals:
+			go stopHTTP() // it refuses connections at once, and ends before the client port does
 			return stop(n, w, opts.Logger)
 		}
 	}

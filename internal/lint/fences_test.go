@@ -39,6 +39,7 @@ func fences() []fence {
 		{"github.com/cucumber", []string{"query/querytest/tck"},
 			"only the test kit is written in Gherkin"},
 		{"github.com/minio/minio-go", []string{"backup/store"}, "S3 is one kind of Store"},
+		{"github.com/modelcontextprotocol", []string{"gateway/..."}, "only the tools speak MCP"},
 		{"C", []string{"ingest/..."}, "cgo stays in ingest, beside tree-sitter"},
 	}
 }

@@ -102,6 +102,7 @@ const layers = `
 2 | graph backup/store internal/rowblock  < backup
 2 | api/...                               < api/...
 2 | graph api/... internal/safetext       < api
+2 | graph api/...                         < internal/render
 2 | graph embed vector                    < internal/vectorize
 2 | cluster                               < cluster/placement
 
@@ -135,7 +136,7 @@ const layers = `
     < node/recovery
 3 | graph cluster cluster/jobs api/... api node/operators internal/safetext < node/jobs
 3 | graph graph/document cluster cluster/access api/... node/jobs internal/roots internal/safetext
-    < node/auth
+    api < node/auth
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
@@ -146,6 +147,9 @@ const layers = `
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
+4 | codegraph graph api/... internal/render internal/safetext < gateway/tools
+4 |                                       < gateway/console
+4 | codegraph graph api api/... internal/render gateway/tools gateway/console < gateway
 4 | codegraph graph api api/...           < internal/localcluster
 4 | codegraph graph api api/... node      < internal/testcluster
 4 | graph ingest ingest/lang query query/querytest/memory < bench/resolve
@@ -174,13 +178,14 @@ const layers = `
     chaos/check chaos/report backup < chaos
 
 5 | node node/settings node/recovery graph backup backup/store internal/units internal/buildinfo
-    ingest/checkout < cmd/codegraphd
+    ingest/checkout codegraph gateway < cmd/codegraphd
 5 | graph internal/safetext               < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
     cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
-    backup/store cmd/cgctl/rollout internal/certs internal/safetext < cmd/cgctl
+    backup/store cmd/cgctl/rollout internal/certs internal/safetext internal/render
+    gateway/tools < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint
@@ -375,6 +380,9 @@ func siblings(a, b string) bool {
 	first := func(p string) string { return strings.SplitN(p, "/", 2)[0] }
 	if a == "internal/shardsearch" { // joins the model and the text index for rows 1 and 2
 		return true
+	}
+	if a == "internal/render" { // formats the messages of the API
+		return b == "api/..."
 	}
 	if b == "internal/testcluster" || b == "internal/localcluster" {
 		return a == "bench" || first(a) == "chaos"

@@ -2,6 +2,7 @@ package localcluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -136,6 +137,9 @@ func (c *Cluster) Addresses() []string {
 // OpsAddress is where node i serves health and metrics.
 func (c *Cluster) OpsAddress(i int) string { return c.state.Nodes[i].Ops }
 
+// HTTPAddress is where node i serves the gateway; empty if it does not.
+func (c *Cluster) HTTPAddress(i int) string { return c.state.Nodes[i].HTTP }
+
 // Start starts every node that does not run.
 func (c *Cluster) Start() error {
 	for i := range c.state.Nodes {
@@ -158,7 +162,7 @@ func (c *Cluster) checkPorts(i int) error {
 	if !strings.HasPrefix(n.Client, loopback+":") {
 		return nil
 	}
-	for _, addr := range []string{n.Client, n.Peer, n.Gossip, n.Ops} {
+	for _, addr := range []string{n.Client, n.Peer, n.Gossip, n.Ops, cmp.Or(n.HTTP, n.Ops)} {
 		var port int
 		if _, err := fmt.Sscanf(addr[strings.LastIndex(addr, ":"):], ":%d", &port); err != nil {
 			return graph.Errorf("localcluster", graph.KindCorrupt, "%s: %w", stateFile, err)
@@ -222,6 +226,7 @@ type NodeStatus struct {
 	Node     int      `json:"node"`
 	Client   string   `json:"client_address"`
 	Ops      string   `json:"ops_address"`
+	HTTP     string   `json:"http_address,omitempty"`
 	PID      int      `json:"pid,omitempty"`
 	Running  bool     `json:"running"`
 	Ready    bool     `json:"ready"`
@@ -244,7 +249,7 @@ func (c *Cluster) Status(ctx context.Context) []NodeStatus {
 func (c *Cluster) nodeStatus(ctx context.Context, i int) NodeStatus {
 	n := c.state.Nodes[i]
 	s := NodeStatus{Node: i + 1, Client: n.Client, Ops: n.Ops, PID: c.PID(i), DataDir: c.DataDir(i),
-		Log: c.LogFile(i)}
+		HTTP: n.HTTP, Log: c.LogFile(i)}
 	s.Running = s.PID != 0
 	if !s.Running {
 		s.Problems = []string{"not running"}

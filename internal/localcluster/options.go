@@ -16,6 +16,7 @@ type Options struct {
 	BasePort int      // node k gets the four ports from BasePort+10(k-1); 0 claims free ones
 	TLS      bool     // make an authority and certificates
 	Insecure bool     // start the nodes with --insecure; excludes TLS
+	HTTP     bool     // serve HTTP on the port after the four, if that is free
 	Args     []string // more flags for every node
 	// Hosts are the addresses that the nodes listen on, with the default ports, instead of loopback
 	// ones: each node is in a network of its own.

@@ -44,10 +44,26 @@ func chooseAddresses(o *Options) ([]nodeState, *claim, error) {
 		return nodes, nil, nil
 	}
 	ports, block, err := choosePorts(o)
-	for _, p := range ports {
-		add(loopback, p)
+	for i, p := range ports {
+		if add(loopback, p); !o.HTTP {
+			continue
+		}
+		if release, err := hold(p[0] + portsPerNode); err == nil {
+			release()
+			nodes[i].HTTP = loopbackAddr(p[0] + portsPerNode)
+		}
 	}
 	return nodes, block, err
+}
+
+// ChoosePorts moves a stopped cluster to ports that are free now.
+func (c *Cluster) ChoosePorts() error {
+	nodes, block, err := chooseAddresses(&Options{Nodes: c.Size(), HTTP: c.HTTPAddress(0) != ""})
+	if err != nil {
+		return err
+	}
+	c.state.Nodes, c.block = nodes, block
+	return c.state.save(c.dir)
 }
 
 // choosePorts returns the ports of all nodes, four each.

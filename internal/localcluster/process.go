@@ -115,6 +115,9 @@ func (c *Cluster) StartNode(i int) error {
 	cmd := exec.Command(c.binary(i), c.Args(i)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.Dir = c.nodeDir(i)
+	if address := c.state.Nodes[i].HTTP; address != "" { // older releases would refuse a flag
+		cmd.Env = append(cmd.Environ(), "CODEGRAPH_LISTEN_HTTP="+address)
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := c.launch(i, cmd); err != nil {
 		return graph.Errorf("localcluster", graph.KindInvalid, "node %d: %w", i+1, err)

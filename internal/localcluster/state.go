@@ -34,6 +34,7 @@ type nodeState struct {
 	Peer   string `json:"peer"`
 	Gossip string `json:"gossip"`
 	Ops    string `json:"ops"`
+	HTTP   string `json:"http,omitempty"`
 	Binary string `json:"binary,omitempty"` // overrides the cluster's
 }
 

@@ -28,5 +28,10 @@ func run(out string, commands []string) error {
 	if err != nil {
 		return err
 	}
+	bundled, err := consolePackages(packages)
+	if err != nil {
+		return err
+	}
+	components = append(components, bundled...)
 	return os.WriteFile(out, render(components), 0o644)
 }

@@ -10,8 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
+	"github.com/codegraphdb/codegraph/api"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/cluster/access"
 	"github.com/codegraphdb/codegraph/graph"
@@ -244,6 +246,9 @@ func address(ctx context.Context) string {
 	}
 	if a, ok := p.Addr.(*net.TCPAddr); ok {
 		return a.IP.String()
+	}
+	if p.Addr.Network() == "bufconn" { // the node's own gateway names callers beyond loopback
+		return append(metadata.ValueFromIncomingContext(ctx, api.ClientAddressHeader), "127.0.0.1")[0]
 	}
 	return p.Addr.String()
 }

@@ -25,6 +25,16 @@ func cells(q *queryv1.RunningQuery) []any {
 		int64(q.GetElapsedMicros() / 1000), int64(q.GetMemory()), q.GetNode()}
 }
 
+// procedure is Server.procedure, except that a read-only request cannot end a query.
+func (q *question) procedure(name string) *query.Procedure {
+	p := q.server.procedure(name)
+	if req, ok := q.req.(*queryv1.ExecuteRequest); ok && req.GetReadOnly() &&
+		name == "dbms.killQuery" {
+		p.Run = func(*query.ProcedureCall) error { return errReadOnly() }
+	}
+	return p
+}
+
 // procedure finds what SHOW QUERIES and KILL QUERY stand for within a query.
 func (s *Server) procedure(name string) *query.Procedure {
 	p := &query.Procedure{Procedure: check.Procedure{Name: name, Out: columns}}

@@ -138,7 +138,7 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 		limits.Deadline = min(left-min(left/10, sayWithin), DefaultDeadline)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
-		Procedures: q.server.procedure, Plans: q.server.plans, Index: q.reading.Index,
+		Procedures: q.procedure, Plans: q.server.plans, Index: q.reading.Index,
 		Statistics: q.server.statistics(ctx), InvolvedOnly: o.GetInvolvedRevisionsOnly()}
 	return nil
 }

@@ -25,6 +25,9 @@ func (s *Server) Execute(req *queryv1.ExecuteRequest,
 	ctx, cancel := WithDeadline(stream.Context())
 	defer cancel()
 	if a := administration(req.GetQuery(), params); a != nil {
+		if a.kill && req.GetReadOnly() {
+			return errReadOnly()
+		}
 		return s.administer(ctx, a, stream)
 	}
 	out := &rowSink{stream: stream, request: req, room: sendRoom}

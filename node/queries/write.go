@@ -14,6 +14,9 @@ import (
 // with the memory of the question.
 func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
+	if req.GetReadOnly() {
+		return errReadOnly()
+	}
 	if err := auth.From(ctx).RequireWriter(); err != nil {
 		return err
 	}
@@ -22,6 +25,11 @@ func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 		return failed(ctx, err)
 	}
 	return err
+}
+
+func errReadOnly() error {
+	return graph.Errorf("query.Execute", graph.KindInvalid,
+		"the statement makes changes, and this request is read-only")
 }
 
 // commit runs a query that writes, and sends its answer when it has committed.

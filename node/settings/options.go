@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"log/slog"
 	"net"
 	"time"
@@ -28,6 +29,7 @@ type Options struct {
 	Labour
 	Search
 	Tracing
+	HTTP
 	CacheSize    int64
 	MemoryLimit  int64
 	TopologySize int64 // zero: a quarter of MemoryLimit
@@ -102,7 +104,7 @@ func (o *Options) Validate() error {
 		return graph.Errorf(op, graph.KindInvalid, "data-dir is not set").
 			WithRemedy("set --data-dir, or try `codegraphd dev`")
 	}
-	if err := o.validateOIDC(); err != nil {
+	if err := cmp.Or(o.validateOIDC(), o.ValidateHTTP()); err != nil {
 		return err
 	}
 	given := 0

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -108,7 +109,7 @@ var All = append([]Setting{
 		"header decides", setTraceSampleRatio},
 	{"log-level", "info", "log level: debug, info, warn or error",
 		str(func(o *Options) *string { return &o.LogLevel })},
-}, securitySettings...)
+}, slices.Concat(securitySettings, HTTPSettings)...)
 
 func str(field func(*Options) *string) func(*Options, string) error {
 	return func(o *Options, v string) error { *field(o) = v; return nil }

@@ -2274,7 +2274,9 @@ type ExecuteRequest struct {
 	RequestId []byte `protobuf:"bytes,5,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	// Of the last rows of a stream that broke off: the answer goes on behind them, in the same
 	// snapshot, on any node. The rest of the request must be the same.
-	ResumeToken   []byte `protobuf:"bytes,4,opt,name=resume_token,json=resumeToken,proto3" json:"resume_token,omitempty"`
+	ResumeToken []byte `protobuf:"bytes,4,opt,name=resume_token,json=resumeToken,proto3" json:"resume_token,omitempty"`
+	// Refuse a statement that changes anything. Nodes of the first release ignore this field.
+	ReadOnly      bool `protobuf:"varint,6,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2342,6 +2344,13 @@ func (x *ExecuteRequest) GetResumeToken() []byte {
 		return x.ResumeToken
 	}
 	return nil
+}
+
+func (x *ExecuteRequest) GetReadOnly() bool {
+	if x != nil {
+		return x.ReadOnly
+	}
+	return false
 }
 
 // ExecuteResponse is one message of a result stream: the header comes in the first one, the trailer
@@ -4421,7 +4430,7 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\v2\x19.codegraph.query.v1.ValueR\x05value:\x028\x01\"q\n" +
 	"\tPathValue\x124\n" +
 	"\asymbols\x18\x01 \x03(\v2\x1a.codegraph.query.v1.SymbolR\asymbols\x12.\n" +
-	"\x05edges\x18\x02 \x03(\v2\x18.codegraph.query.v1.EdgeR\x05edges\"\xd1\x02\n" +
+	"\x05edges\x18\x02 \x03(\v2\x18.codegraph.query.v1.EdgeR\x05edges\"\xee\x02\n" +
 	"\x0eExecuteRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12R\n" +
 	"\n" +
@@ -4430,7 +4439,8 @@ const file_codegraph_query_v1_query_proto_rawDesc = "" +
 	"\aoptions\x18\x03 \x01(\v2\x1f.codegraph.query.v1.ReadOptionsR\aoptions\x12\x1d\n" +
 	"\n" +
 	"request_id\x18\x05 \x01(\fR\trequestId\x12!\n" +
-	"\fresume_token\x18\x04 \x01(\fR\vresumeToken\x1aX\n" +
+	"\fresume_token\x18\x04 \x01(\fR\vresumeToken\x12\x1b\n" +
+	"\tread_only\x18\x06 \x01(\bR\breadOnly\x1aX\n" +
 	"\x0fParametersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12/\n" +
 	"\x05value\x18\x02 \x01(\v2\x19.codegraph.query.v1.ValueR\x05value:\x028\x01\"\xaa\x01\n" +

@@ -1,0 +1,5 @@
+package api
+
+// ClientAddressHeader is the metadata key under which a gateway passes its caller's IP address. A
+// node believes it only from the gateway in its own process.
+const ClientAddressHeader = "codegraph-client-address"

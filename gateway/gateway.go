@@ -1,0 +1,187 @@
+package gateway
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/metadata"
+
+	"github.com/codegraphdb/codegraph"
+	"github.com/codegraphdb/codegraph/api"
+	"github.com/codegraphdb/codegraph/graph"
+)
+
+const (
+	op = "gateway"
+	// maxInFlight limits the requests in progress, and so the memory of their bodies.
+	maxInFlight = 256
+	// transferTimeout is the time that a client has to send a body, or to receive one.
+	transferTimeout = 30 * time.Second
+)
+
+// Options configure a gateway.
+type Options struct {
+	// Client must have no credentials of its own (G1).
+	Client *codegraph.Client
+	// Hosts are the names accepted in the Host header, besides localhost and IP addresses. "*"
+	// accepts any, and "*.example.com" any subdomain.
+	Hosts []string
+	// Origins may call the API from a browser, besides the gateway's own.
+	Origins  []string
+	Webhooks Webhooks
+	Version  string
+	Logger   *slog.Logger
+	// Observe, if set, is called after each request.
+	Observe func(route, outcome string, status int, took time.Duration)
+}
+
+type gateway struct {
+	Options
+	routes   []*route
+	inFlight chan struct{}
+	webhooks chan struct{} // their bodies are large, and read before they can be verified
+}
+
+// New returns the handler of all routes.
+func New(opts Options) http.Handler {
+	g := &gateway{Options: opts, inFlight: make(chan struct{}, maxInFlight),
+		webhooks: make(chan struct{}, maxWebhooks)}
+	g.routes = g.table()
+	return g
+}
+
+// ServeHTTP implements http.Handler.
+func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	began := time.Now()
+	out := &recorder{ResponseWriter: w, status: http.StatusOK}
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	route, err := g.serve(out, r)
+	outcome := "ok"
+	if err != nil {
+		outcome = strings.ReplaceAll(graph.KindOf(err).String(), " ", "_")
+		writeError(out, err)
+	} else if out.status >= http.StatusBadRequest {
+		outcome = "invalid"
+	}
+	if g.Observe != nil {
+		g.Observe(route, outcome, out.status, time.Since(began))
+	}
+}
+
+// serve handles a request, and returns the name of its route for metrics.
+func (g *gateway) serve(w http.ResponseWriter, r *http.Request) (string, error) {
+	const unmatched = "unmatched"
+	if err := g.checkHost(r.Host); err != nil {
+		return unmatched, err
+	}
+	rt, allowed := g.find(r)
+	if err := g.checkOrigin(w.Header(), r, rt); err != nil {
+		return unmatched, err
+	}
+	switch {
+	case len(allowed) == 0:
+		return unmatched, graph.Errorf(op, graph.KindNotFound, "no route %.200q", r.URL.Path).
+			WithRemedy("GET /api/v1/openapi.json lists the routes; Cypher is at /api/v1/graph/query")
+	case rt == nil:
+		return unmatched, otherMethod(w, r, allowed)
+	}
+	release, err := acquire(g.inFlight)
+	if err != nil {
+		return rt.path, err
+	}
+	defer release()
+	ctx, err := callerContext(r, rt.access)
+	if err != nil {
+		return rt.path, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, rt.timeout)
+	defer cancel()
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Now().Add(rt.timeout + transferTimeout)) // not every writer can
+	r = r.WithContext(ctx)
+	if r.ContentLength != 0 {
+		_ = control.SetReadDeadline(time.Now().Add(transferTimeout)) // readBody lifts it
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, rt.bodyLimit)
+	return rt.path, rt.serve(w, r)
+}
+
+// find returns the route of a request, and all methods that its path has.
+func (g *gateway) find(r *http.Request) (found *route, allowed []string) {
+	for _, rt := range g.routes {
+		if !rt.matches(r.URL.Path) {
+			continue
+		}
+		allowed = append(allowed, rt.method)
+		if rt.method == r.Method || rt.method == http.MethodGet && r.Method == http.MethodHead {
+			found = rt
+		}
+	}
+	return found, allowed
+}
+
+// otherMethod answers a CORS preflight, and refuses any other method that a path lacks.
+func otherMethod(w http.ResponseWriter, r *http.Request, allowed []string) error {
+	methods := strings.Join(slices.Sorted(slices.Values(allowed)), ", ")
+	w.Header().Set("Allow", methods)
+	if r.Method != http.MethodOptions {
+		return withStatus(http.StatusMethodNotAllowed,
+			invalid("method %.20q is not allowed here", r.Method).WithRemedy("use %s", methods))
+	}
+	w.Header().Set("Access-Control-Allow-Methods", methods)
+	w.Header().Set("Access-Control-Allow-Headers", r.Header.Get("Access-Control-Request-Headers"))
+	w.Header().Set("Access-Control-Max-Age", "600")
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+func acquire(slots chan struct{}) (release func(), err error) {
+	select {
+	case slots <- struct{}{}:
+		return func() { <-slots }, nil
+	default:
+		return nil, graph.Errorf(op, graph.KindLimit, "%d requests are in progress", cap(slots)).
+			WithReason(graph.ReasonOverloaded)
+	}
+}
+
+// callerContext returns a context whose calls act as the caller of a request (G1).
+func callerContext(r *http.Request, a access) (context.Context, error) {
+	ctx := r.Context()
+	if host, _, err := net.SplitHostPort(r.RemoteAddr); err == nil && !net.ParseIP(host).IsLoopback() {
+		ctx = metadata.AppendToOutgoingContext(ctx, api.ClientAddressHeader, host)
+	}
+	header := r.Header.Values("Authorization")
+	if a != asCaller || len(header) == 0 {
+		return ctx, nil
+	}
+	scheme, token, _ := strings.Cut(header[0], " ")
+	token = strings.TrimSpace(token)
+	if len(header) > 1 || !strings.EqualFold(scheme, "bearer") || token == "" ||
+		strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return nil, graph.Errorf(op, graph.KindUnauthorized,
+			`the Authorization header must be one "Bearer TOKEN"`)
+	}
+	return codegraph.WithAuthToken(ctx, token), nil
+}
+
+// recorder remembers the status of a response.
+type recorder struct {
+	http.ResponseWriter
+	status int
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (r *recorder) WriteHeader(status int) {
+	r.status = status
+	r.ResponseWriter.WriteHeader(status)
+}
+
+// Unwrap lets http.ResponseController reach the connection.
+func (r *recorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }

@@ -1,0 +1,2 @@
+// Package render converts results to text and JSON, the same way for cgctl and the gateway.
+package render
