@@ -7,6 +7,7 @@ SHELL := bash
 
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 BUF     := bin/tools/node_modules/.bin/buf
+CONSOLE_PACKAGES := gateway/console/node_modules/.package-lock.json
 TEST_TIMEOUT ?= 20m
 NODES   ?= 3
 REPO    ?= .
@@ -95,6 +96,10 @@ e2e-security: build ## check isolation, rotation and revocation on real clusters
 	go build -tags 'grpcnotrace chaosbug' -o bin/chaosbug/ ./cmd/codegraphd
 	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./chaos
 
+.PHONY: e2e-gateway
+e2e-gateway: build $(CONSOLE_PACKAGES) ## test HTTP, MCP and the console with real clients and Chromium
+	@scripts/e2e-gateway.sh '$(ONLY)'
+
 .PHONY: compat
 compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
 	scripts/compat.sh
@@ -127,6 +132,17 @@ generate: tools ## regenerate protobuf code, the schema and reference pages, THI
 	go run ./internal/schemadoc -out docs/SCHEMA.md
 	go run ./internal/stdapi -out ingest/golang/std.gz
 	@$(MAKE) --no-print-directory notices reference
+
+$(CONSOLE_PACKAGES): gateway/console/package-lock.json
+	npm ci --prefix gateway/console --ignore-scripts --no-audit --no-fund --loglevel=error
+
+.PHONY: console
+console: $(CONSOLE_PACKAGES) ## bundle the web console into gateway/console/dist (needs Node.js)
+	npm run --silent --prefix gateway/console build
+
+.PHONY: lint-console
+lint-console: $(CONSOLE_PACKAGES) ## type-check the console, and check that its bundle is current
+	npm run --silent --prefix gateway/console check
 
 .PHONY: reference
 reference: build ## regenerate the command, settings and metrics pages in docs/reference

@@ -33,7 +33,7 @@ func newSecured(t *testing.T, binary string, founders, nodes int, args ...string
 	s.write("admin.token", rand.Text()+rand.Text()+"\n")
 	var err error
 	s.Cluster, err = localcluster.New(s.path("cluster"), localcluster.Options{
-		Nodes: nodes, Name: "secured", Binary: binary,
+		Nodes: nodes, Name: "secured", Binary: binary, HTTP: true,
 		Args: append([]string{"--cache-size=32MiB", "--rebalance-interval=0", "--shards=4",
 			"--tls-ca=" + s.path("bundle.crt"), "--tls-cert=" + s.path("node.crt"),
 			"--tls-key=" + s.path("node.key"), "--gossip-key-file=" + s.path("gossip.keys"),

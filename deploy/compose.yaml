@@ -19,6 +19,7 @@ x-node: &node
     CODEGRAPH_LISTEN_PEER: 0.0.0.0:7601
     CODEGRAPH_LISTEN_GOSSIP: 0.0.0.0:7602
     CODEGRAPH_LISTEN_OPS: 0.0.0.0:7603
+    CODEGRAPH_LISTEN_HTTP: 0.0.0.0:7604
   healthcheck:
     test: [CMD, /cgctl, status]
     interval: 5s
@@ -28,7 +29,7 @@ services:
   node-1:
     <<: *node
     command: [start, --advertise-host=node-1]
-    ports: ["127.0.0.1:7600:7600"]
+    ports: ["127.0.0.1:7600:7600", "127.0.0.1:7604:7604"]
     volumes: ["node-1:/var/lib/codegraph"]
   node-2:
     <<: *node

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: scripts/tool.sh golangci-lint|grpcurl|mypy
+# usage: scripts/tool.sh golangci-lint|grpcurl|mypy|schemathesis
 # Prints the path of a pinned tool, installing it into the user's cache on first use. Go tools come
 # prebuilt from conda-forge if micromamba is available, and are compiled otherwise.
 set -euo pipefail
@@ -9,6 +9,7 @@ case $name in
 golangci-lint) version=2.12.2 package=github.com/golangci/golangci-lint/v2/cmd/golangci-lint ;;
 grpcurl) version=1.9.3 package=github.com/fullstorydev/grpcurl/cmd/grpcurl ;;
 mypy) version=1.18.2 ;;
+schemathesis) version=4.32.5 ;;
 *)
 	echo "tool: unknown tool '$name'" >&2
 	exit 2
@@ -23,6 +24,9 @@ if [[ ! -x $dir/bin/$name ]]; then
 		# mypy needs the types of the libraries that our scripts import.
 		"$dir/bin/pip" install -q "mypy==$version" \
 			faiss-cpu==1.16.1 huggingface_hub==2.8.0 numpy==2.4.6 onnxruntime==1.32.0 safetensors==0.8.0 tokenizers==0.23.3
+	elif [[ $name == schemathesis ]]; then
+		python3 -m venv "$dir"
+		"$dir/bin/pip" install -q "schemathesis==$version"
 	elif ! command -v micromamba >/dev/null ||
 		! micromamba create -q -y -p "$dir" -c conda-forge --no-deps "$name=$version"; then
 		GOBIN=$dir/bin go install "$package@v$version"

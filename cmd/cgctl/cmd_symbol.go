@@ -31,7 +31,8 @@ func relationTable(relations []*queryv1.Relation) *table {
 	t := newTable("KIND", "NAME", "LOCATION", "AT", "RESOLUTION", "REPO")
 	for _, r := range relations {
 		s, e := r.GetSymbol(), r.GetEdge()
-		t.add(s.GetKind(), render.Name(s), render.Location(s), render.Sites(e), e.GetResolution(), s.GetRepo())
+		t.add(s.GetKind(), render.Name(s), render.Location(s), render.Sites(e),
+			e.GetResolution(), s.GetRepo())
 	}
 	return t
 }
@@ -40,7 +41,8 @@ func impactTable(relations []*queryv1.Relation) *table {
 	t := newTable("DEPTH", "EDGE", "KIND", "NAME", "LOCATION", "REPO").numbers(0)
 	for _, r := range relations {
 		s := r.GetSymbol()
-		t.add(r.GetDepth(), r.GetEdge().GetType(), s.GetKind(), render.Name(s), render.Location(s), s.GetRepo())
+		t.add(r.GetDepth(), r.GetEdge().GetType(), s.GetKind(), render.Name(s),
+			render.Location(s), s.GetRepo())
 	}
 	return t
 }
@@ -54,7 +56,8 @@ func neighborTable(id string, relations []*queryv1.Relation) *table {
 		if e.GetSourceId() == id {
 			direction = "out"
 		}
-		t.add(e.GetType(), direction, s.GetKind(), render.Name(s), render.Location(s), render.Sites(e), e.GetResolution(),
+		t.add(e.GetType(), direction, s.GetKind(), render.Name(s), render.Location(s),
+			render.Sites(e), e.GetResolution(),
 			s.GetRepo())
 	}
 	return t

@@ -14,7 +14,7 @@ spec:
       from:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: "codegraph"}
-    - ports: [{port: 7600}]
+    - ports: [{port: 7600}, {port: 7604}]
     - ports: [{port: 7603}]
 ---
 # Workers accept no connections.
@@ -84,6 +84,7 @@ spec:
   selector: {app.kubernetes.io/name: "codegraph"}
   ports:
     - {name: client, port: 7600, targetPort: client}
+    - {name: https, port: 7604, targetPort: http}
 ---
 # Workers parse untrusted repositories, so they run apart from the nodes.
 apiVersion: apps/v1
@@ -220,6 +221,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: ZONE # empty before Kubernetes 1.35
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            - {name: CODEGRAPH_LISTEN_HTTP, value: "0.0.0.0:7604"}
+            - {name: CODEGRAPH_HTTP_HOSTS, value: "codegraph,codegraph.default,codegraph.default.svc,codegraph.default.svc.cluster.local"}
             # For `kubectl exec POD -- /cgctl`.
             - {name: CGCTL_ADDRESS, value: "codegraph:7600"}
             - {name: CGCTL_TLS_CA, value: /etc/codegraph-tls/ca.crt}
@@ -229,6 +232,7 @@ spec:
             - {name: gossip, containerPort: 7602}
             - {name: gossip-udp, containerPort: 7602, protocol: UDP}
             - {name: ops, containerPort: 7603}
+            - {name: http, containerPort: 7604}
           # Keeps serving until the Service has dropped the pod.
           lifecycle:
             preStop: {sleep: {seconds: 5}}

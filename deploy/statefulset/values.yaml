@@ -47,6 +47,34 @@ service:
   type: ClusterIP
   annotations: {}
 
+# The HTTP API, MCP and the console. Nodes serve them on port 7604, with their own certificates.
+http:
+  enabled: true
+  hosts: [] # further names, such as an Ingress's; the Services' and tls.extraNames are accepted
+  origins: [] # of web pages that may call the API
+  webhookSecret: "" # with the secrets of push webhooks, one per line, under the key "secrets"
+
+# Serves the same without storing data, behind the Service NAME-gateway. See ../examples.
+gateway:
+  enabled: false
+  replicas: 2 # the minimum, with autoscaling
+  autoscaling:
+    enabled: true
+    maxReplicas: 10
+    cpuPercent: 70
+  # Each track is a Deployment; tag defaults to image.tag. The Service selects the active one.
+  active: blue
+  tracks:
+    blue: {tag: ""}
+  tlsSecret: "" # with tls.crt and tls.key; empty serves plain HTTP, for an Ingress or a mesh
+  webhookTokenSecret: "" # with a writer's API token under the key "token"
+  resources:
+    requests: {cpu: 250m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
 serviceAccount:
   annotations: {} # for workload identity
 

@@ -121,10 +121,12 @@ func (r *result) definition(ctx context.Context, ref *queryv1.SymbolRef) (
 	return resp, err
 }
 
-func sourceLines(t *queryv1.SourceText) []string { return slices.Collect(strings.Lines(t.GetText())) }
+func sourceLines(t *queryv1.SourceText) []string {
+	return slices.Collect(strings.Lines(t.GetText()))
+}
 
-// source writes numbered lines until they fill room bytes, and returns how many it wrote. A negative
-// room is no limit.
+// source writes numbered lines until they fill room bytes, and returns how many it wrote. A
+// negative room is no limit.
 func (r *result) source(first uint32, lines []string, room int) int {
 	start := r.text.Len()
 	for i, l := range lines {

@@ -18,7 +18,8 @@ var edges = map[string]struct {
 	direction queryv1.Direction
 	types     []string
 }{
-	"implementations": {queryv1.Direction_DIRECTION_IN, []string{"IMPLEMENTS", "EXTENDS", "OVERRIDES"}},
+	"implementations": {queryv1.Direction_DIRECTION_IN,
+		[]string{"IMPLEMENTS", "EXTENDS", "OVERRIDES"}},
 	"bases": {queryv1.Direction_DIRECTION_OUT,
 		[]string{"IMPLEMENTS", "EXTENDS", "OVERRIDES", "EMBEDS"}},
 	"references": {queryv1.Direction_DIRECTION_IN, []string{"CALLS", "REFERENCES", "INSTANTIATES",

@@ -42,6 +42,16 @@ func TestChartOptions(t *testing.T) {
 		{"", "StatefulSet/db", []string{"--auth-bootstrap-token-file", "--gossip-key-file",
 			"'*.db-peers.ns.svc'", "requiredDuringScheduling"}, nil},
 		{"", "Deployment/db-worker", []string{"replicas: 1", "db-auth"}, []string{"ca.key"}},
+		{"http.hosts={a.example},http.webhookSecret=hook", "StatefulSet/db", []string{"0.0.0.0:7604",
+			"db.ns.svc.cluster.local,a.example", "secretName: hook", "codegraph-webhook/secrets"}, nil},
+		{"http.enabled=false", "Service/db", nil, []string{"7604"}},
+		{"gateway.enabled=true", "Deployment/db-gateway-blue", []string{"--address=db:7600",
+			"db-gateway.ns.svc", "--http-tls=off"}, []string{"db-auth", "tls.key", "replicas"}},
+		{"gateway.enabled=true", "HorizontalPodAutoscaler/db-gateway-blue", []string{"name: cpu"}, nil},
+		{"gateway.enabled=true,gateway.tracks.green.tag=v3", "Deployment/db-gateway-green",
+			[]string{"codegraphd:v3"}, nil},
+		{"gateway.enabled=true,gateway.tracks.green.tag=v3,gateway.active=green", "Service/db-gateway",
+			[]string{"track: green"}, nil},
 		{"replicas=5", "StatefulSet/db", []string{"db-2.db-peers:7602\n", "expect=3"}, nil},
 		{"placement.hosts=preferred", "StatefulSet/db", []string{"preferredDuring"},
 			[]string{"requiredDuring"}},
@@ -94,7 +104,8 @@ func TestChartConfigLoads(t *testing.T) {
 func TestChartRefusesBadValues(t *testing.T) {
 	for values, want := range map[string]string{"replica=3": "replica", "replicas=2": "at least",
 		"tls.mode=none": "mode", "config.insecure=true": "insecure", "backup.location=b": "location",
-		"bootstrapExpect=2": "bootstrapExpect"} {
+		"bootstrapExpect=2": "bootstrapExpect", "gateway.enabled=true,gateway.active=red": "active",
+		"gateway.enabled=true,http.webhookSecret=s": "webhookTokenSecret"} {
 		if out, err := template(values); err == nil || !strings.Contains(out, want) {
 			t.Errorf("%s: want an error about %q, got %v", values, want, err)
 		}

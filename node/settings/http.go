@@ -42,7 +42,8 @@ var HTTPSettings = []Setting{
 	{"http-origins", "", "comma-separated origins, such as https://tools.example.com, whose pages " +
 		"may call the HTTP API", setHTTPOrigins},
 	{"webhook-secret-file", "", "file with the secrets of GitHub and GitLab webhooks, one per " +
-		"line; if empty, webhooks are off", str(func(o *Options) *string { return &o.WebhookSecretFile })},
+		"line; if empty, webhooks are off",
+		str(func(o *Options) *string { return &o.WebhookSecretFile })},
 	{"webhook-token-file", "", "file with the API token that queues the syncs of webhooks; if " +
 		"empty, a node acts as itself", str(func(o *Options) *string { return &o.WebhookTokenFile })},
 }
@@ -88,7 +89,7 @@ func (o *Options) ValidateHTTP() error {
 	case (o.HTTPTLSCert == "") != (o.HTTPTLSKey == ""):
 		return graph.Errorf(op, graph.KindInvalid, "http-tls-cert and http-tls-key must be set together")
 	case cert != "" && o.HTTPPlaintext:
-		return graph.Errorf(op, graph.KindInvalid, "http-tls off and http-tls-cert are mutually exclusive")
+		return graph.Errorf(op, graph.KindInvalid, "http-tls is off, but http-tls-cert is set")
 	case cert == "" && !o.HTTPPlaintext && !o.Insecure && !Loopback(o.ListenHTTP):
 		return graph.Errorf(op, graph.KindInvalid,
 			"listen-http %s is not a loopback address and there is no certificate", o.ListenHTTP).

@@ -102,3 +102,18 @@ tolerations: {{ toJson .tolerations }}
   secret: {secretName: {{ last . | default (include "codegraph.authSecret" $root) }}, defaultMode: 0440}
 {{- end }}
 {{- end }}
+
+{{/* Takes a list: the root context and the name of a Service. An older image ignores these. */}}
+{{- define "codegraph.httpEnv" -}}
+{{- $values := (first .).Values }}
+{{- $short := printf "%s.%s" (last .) (first .).Release.Namespace }}
+{{- $names := list (last .) $short (printf "%s.svc" $short) (printf "%s.svc.%s" $short $values.clusterDomain) -}}
+- {name: CODEGRAPH_LISTEN_HTTP, value: "0.0.0.0:7604"}
+- {name: CODEGRAPH_HTTP_HOSTS, value: {{ concat $names $values.tls.extraNames $values.http.hosts | join "," | quote }}}
+{{- with $values.http.origins }}
+- {name: CODEGRAPH_HTTP_ORIGINS, value: {{ join "," . | quote }}}
+{{- end }}
+{{- if $values.http.webhookSecret }}
+- {name: CODEGRAPH_WEBHOOK_SECRET_FILE, value: /etc/codegraph-webhook/secrets}
+{{- end }}
+{{- end }}

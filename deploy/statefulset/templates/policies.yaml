@@ -23,14 +23,14 @@ spec:
       from:
         - podSelector:
             matchLabels: { {{- include "codegraph.labels" . -}} }
-    - ports: [{port: 7600}]
+    - ports: [{port: 7600}, {port: 7604}]
       {{- with .Values.networkPolicy.clientsFrom }}
       from:
         - podSelector:
             matchExpressions:
               - key: app.kubernetes.io/name
                 operator: In
-                values: [{{ $.Release.Name }}-worker, {{ $.Release.Name }}-backup]
+                values: [{{ $.Release.Name }}-worker, {{ $.Release.Name }}-backup, {{ $.Release.Name }}-gateway]
         {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports: [{port: 7603}]

@@ -30,3 +30,6 @@ spec:
   selector: { {{- include "codegraph.labels" . -}} }
   ports:
     - {name: client, port: 7600, targetPort: client}
+    {{- if .Values.http.enabled }}
+    - {name: https, port: 7604, targetPort: http}
+    {{- end }}

@@ -121,6 +121,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: ZONE # empty before Kubernetes 1.35
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- if .Values.http.enabled }}
+            {{- include "codegraph.httpEnv" (list . $name) | nindent 12 }}
+            {{- end }}
             # For `kubectl exec POD -- /cgctl`.
             {{- include "codegraph.clientEnv" . | nindent 12 }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
@@ -133,6 +136,9 @@ spec:
             - {name: gossip, containerPort: 7602}
             - {name: gossip-udp, containerPort: 7602, protocol: UDP}
             - {name: ops, containerPort: 7603}
+            {{- if .Values.http.enabled }}
+            - {name: http, containerPort: 7604}
+            {{- end }}
           # Keeps serving until the Service has dropped the pod.
           lifecycle:
             preStop: {sleep: {seconds: 5}}
@@ -168,6 +174,9 @@ spec:
             {{- if .Values.backup.keySecret }}
             - {name: backup, mountPath: /etc/codegraph-backup, readOnly: true}
             {{- end }}
+            {{- if .Values.http.webhookSecret }}
+            - {name: webhook, mountPath: /etc/codegraph-webhook, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
@@ -194,6 +203,10 @@ spec:
         {{- end }}
         {{- with .Values.backup.keySecret }}
         - name: backup
+          secret: {secretName: {{ . }}, defaultMode: 0440}
+        {{- end }}
+        {{- with .Values.http.webhookSecret }}
+        - name: webhook
           secret: {secretName: {{ . }}, defaultMode: 0440}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
