@@ -67,7 +67,7 @@ func ask(t *testing.T, env *query.Env, words []string) (names []string, err erro
 	ctx, ref := t.Context(), query.Ref{Symbol: words[1]}
 	var answer *query.Relations
 	switch words[0] {
-	case "callers", "revisions":
+	case "callers", "revisions", "gaps":
 		answer, err = env.Callers(ctx, ref)
 	case "callees":
 		answer, err = env.Callees(ctx, ref)
@@ -87,6 +87,12 @@ func ask(t *testing.T, env *query.Env, words []string) (names []string, err erro
 	}
 	if err != nil {
 		return nil, err
+	}
+	if words[0] == "gaps" {
+		for _, g := range answer.Trailer.Gaps {
+			names = append(names, g.Cause.String())
+		}
+		return names, nil
 	}
 	if words[0] == "revisions" {
 		for _, r := range answer.Trailer.Revisions {

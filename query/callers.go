@@ -59,9 +59,11 @@ func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) 
 // ambiguousCalls adds the calls that may mean any overload of v, and are stored with another one.
 func (c *call) ambiguousCalls(ctx context.Context, v *read.Vertex, hops []hop) ([]hop, error) {
 	const overloads = 32 // looked for
+	if graph.FamilyOf(v.Props.Lang) != graph.FamilyJVM && v.Props.Lang != "csharp" {
+		return hops, nil
+	}
 	s := v.Props.Symbol()
-	if f := graph.FamilyOf(v.Props.Lang); f != graph.FamilyJVM && v.Props.Lang != "csharp" ||
-		len(s.Descriptors) == 0 || s.Descriptors[len(s.Descriptors)-1].Kind != graph.MethodDesc {
+	if len(s.Descriptors) == 0 || s.Descriptors[len(s.Descriptors)-1].Kind != graph.MethodDesc {
 		return hops, nil
 	}
 	var others []*read.Vertex
@@ -157,7 +159,10 @@ func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	}
 	c.gap(GapUnresolved, n, false, "%d calls named %q are not resolved%s", n, v.Props.Name,
 		exampleSites(first))
-	return err
+	if err != nil {
+		return err
+	}
+	return c.defaultCallers(ctx, v.Props)
 }
 
 func exampleSites(calls []Relation) string {

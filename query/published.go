@@ -131,6 +131,29 @@ func appendPublicIDs(out []graph.VertexID, defined graph.Symbol,
 	return out
 }
 
+// defaultCallers adds the gap for calls of a default export that may be v. The graph does not
+// record which definition of a module that is.
+func (c *call) defaultCallers(ctx context.Context, v *graph.Vertex) error {
+	if graph.FamilyOf(v.Lang) != graph.FamilyJavaScript || !v.Has(graph.FlagExported) {
+		return nil
+	}
+	s := v.Symbol()
+	n := len(s.Descriptors)
+	if n < 2 || s.Descriptors[n-2].Kind != graph.NamespaceDesc || v.Name == "default" {
+		return nil
+	}
+	s.Descriptors[n-1].Name = "default"
+	var names []*read.Vertex
+	for _, id := range appendPublicIDs(nil, s, graph.IDOf(s.String())) {
+		names = append(names, c.r.Vertex(id))
+	}
+	calls, err := c.countCalls(ctx, names, graph.ExpandSpec{In: true,
+		Types: graph.NewEdgeSet(graph.Calls, graph.Instantiates)})
+	c.gap(GapUnresolved, calls, false, "%d calls of a default export of %s are not resolved", calls,
+		s.Package)
+	return err
+}
+
 // linkedTo returns the edges of some types that reach vs from other repositories without naming
 // their keys: through an alias, or as calls on a value that a library returned.
 func (c *call) linkedTo(ctx context.Context, vs []*read.Vertex, types graph.EdgeSet) ([]hop,
@@ -249,6 +272,14 @@ func publicNames(s graph.Symbol) []graph.Symbol {
 			add(s.Package, modules[:i+1]...)
 			if i > 0 && (modules[0] == "src" || modules[0] == "lib") {
 				add(s.Package, modules[1:i+1]...)
+			}
+		}
+		if n > 1 && modules[0] == "src" { // the file as it is built
+			file := modules[n-1]
+			for _, modules[0] = range []string{"dist", "lib"} {
+				for _, modules[n-1] = range []string{file, file + ".js"} {
+					add(s.Package, modules...)
+				}
 			}
 		}
 	case s.Manager == "cargo":
