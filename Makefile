@@ -230,6 +230,11 @@ questions: build ## ingest real sources and check queries with known results (be
 eval-resolve: ## compare resolved references with compilers: LANG_=go REPO=dir SHOW=calls (needs registries)
 	@REPO='$(REPO)' LANG_='$(LANG_)' SHOW='$(SHOW)' scripts/eval-resolve.sh
 
+.PHONY: eval-cypher
+eval-cypher: ## compare Cypher results with embedded Neo4j 5: QUERIES=10000 SEED=1 RECORD=1 (needs a JDK and Maven)
+	@INPUTS='$(INPUTS)' scripts/eval-cypher.sh -queries '$(or $(QUERIES),10000)' -seed '$(or $(SEED),1)' \
+		$(if $(RECORD),-record)
+
 .PHONY: eval-search
 eval-search: ## MRR@10 of text, vector and hybrid search: REPO=dir MODEL=spec TUNE=1 SEARCH_EVAL=dir
 	@REPO='$(filter-out .,$(REPO))' MODEL='$(MODEL)' TUNE='$(TUNE)' \

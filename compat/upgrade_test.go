@@ -65,7 +65,8 @@ func (r *repository) exercise() {
 func (c *cluster) content(when string) (out string) {
 	c.t.Helper()
 	for _, query := range []string{
-		"MATCH (n) RETURN n.key, labels(n), n.path, n.line, n.signature, n.doc, n.seen, n.n, n.day " +
+		"MATCH (n) WHERE NOT n:ExternalSymbol AND NOT n:UnresolvedRef " +
+			"RETURN n.key, labels(n), n.path, n.line, n.signature, n.doc, n.seen, n.n, n.day " +
 			"ORDER BY n.key",
 		"MATCH (a)-[e]->(b) RETURN a.key, type(e), b.key, e.count, e.w ORDER BY a.key, type(e), b.key",
 	} {

@@ -54,13 +54,19 @@ func (s *ScanSpec) Matches(value string) bool {
 	return strings.Contains(value, s.Value)
 }
 
-// Finds tells whether a scan finds a vertex. One that is only pointed at is in no index.
+// Finds tells whether a scan finds a vertex. One that is only pointed at is in no stored index.
 func (s *ScanSpec) Finds(v *Vertex) bool {
-	pointed := v.Kind == KindNone || v.Kind == ExternalSymbol || v.Kind == UnresolvedRef
+	if s.Index.Derived() {
+		return v.Kind != KindNone && s.findsDerived(v)
+	}
+	pointed := v.Kind == KindNone || v.Kind.External()
 	if pointed || s.Repo != 0 && v.Repo != s.Repo || s.Kinds != 0 && s.Kinds&v.KindSet() == 0 {
 		return false
 	}
-	return s.Index == IndexKind || slices.ContainsFunc(IndexValues(s.Index, v), s.Matches)
+	if s.Index == IndexKind {
+		return s.Kinds == 0 || s.Kinds&v.IndexedKinds() != 0
+	}
+	return slices.ContainsFunc(IndexValues(s.Index, v), s.Matches)
 }
 
 // ExpandSpec asks for the edges of given vertices.

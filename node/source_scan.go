@@ -29,7 +29,7 @@ func (s *source) Shards() []query.Shard {
 	out := make([]query.Shard, len(s.shards.Shards))
 	for i := range out {
 		id := s.shards.Shards[i].ID
-		out[i] = query.Shard{ID: id, Remote: s.elsewhere(id)}
+		out[i] = query.Shard{ID: id, Remote: s.elsewhere(id), Slots: s.shards.Shards[i].Slots()}
 	}
 	return out
 }

@@ -83,9 +83,6 @@ func queryError(err error) error {
 // edges and paths. A query that begins with EXPLAIN gives its plan, one step a row; after PROFILE
 // the trailer has the plan with what the steps took. AS OF gives a *PastError where Past is not
 // set.
-//
-// Vertices that no repository here defines are found by following edges, by key, or by the labels
-// ExternalSymbol and UnresolvedRef; a pattern of one vertex without label means what is ingested.
 func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	sink Sink) (*Trailer, error) {
 	params, err := checkParams(params)
@@ -95,6 +92,9 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	q, err := e.plan(text, params, e.planOptions(params))
 	if err != nil {
 		return nil, err
+	}
+	if q.Batches && !q.Explain {
+		return nil, ErrBatches
 	}
 	if q.Writes && !q.Explain {
 		return nil, ErrWrites

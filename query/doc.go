@@ -24,13 +24,10 @@
 //     several in patterns. Cypher gives vertices and edges any labels, types and properties. A name
 //     that is nowhere finds nothing, and the trailer warns of it.
 //   - No edge is taken twice in one MATCH. * and *m.. have no upper bound but those of the query.
-//   - An isolated (n) without label means what is ingested. Vertices that are only pointed at are
-//     found by following edges, by key, and by the labels ExternalSymbol and UnresolvedRef. No
-//     index has them: a name alone finds them from the other end of an edge only, so a label on
-//     the target of an edge, (f)-[:CALLS]->(g:Callable {name: 'x'}), makes a scan a look-up.
+//   - (n) without a label is any vertex, also one that is only pointed at. No stored index has
+//     those, nor the properties that Cypher lays over ingested ones: scans add graph.IndexExternal
+//     and graph.IndexUser, so that no plan changes the rows.
 //   - The places of an edge, r.line too, are read from the side of its source.
-//   - The indexes of qualified_name, path and repo have what ingest gave: a property of that name
-//     by Cypher is found through a label that is not ingest's, or in a condition with more than =.
 //   - A query that writes is one transaction (Write). What ingest gave takes labels and properties
 //     on top; other changes of it are refused by name.
 //   - Shards add up their own numbers first: sum and avg of floats may be rounded otherwise in a

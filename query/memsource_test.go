@@ -252,11 +252,7 @@ func (m *memSource) Lookup(ctx context.Context, ids []graph.VertexID, doc bool) 
 				out[i].Doc = ""
 			}
 		case pointed && m.edges[id] != nil:
-			s, _ := graph.ParseSymbol(key)
-			out[i] = graph.Vertex{ID: id, Kind: graph.ExternalSymbol, Key: key, Name: s.Name()}
-			if s.Manager == graph.ManagerUnresolved {
-				out[i].Kind = graph.UnresolvedRef
-			}
+			out[i] = *externalVertex(id, key)
 		}
 	}
 	m.tell(len(ids), func(i int) (graph.VertexID, ShardRead) { return ids[i], ShardRead{Rows: 1} })
@@ -284,6 +280,9 @@ func indexValues(v *graph.Vertex, ix graph.Index) []string {
 }
 
 func scanMatches(v *graph.Vertex, spec *graph.ScanSpec) bool {
+	if spec.Index.Derived() {
+		return spec.Finds(v)
+	}
 	if !spec.Kinds.Allows(v.Kind) || spec.Repo != 0 && spec.Repo != v.Repo {
 		return false
 	}
@@ -319,8 +318,8 @@ func (m *memSource) Scan(ctx context.Context, spec *graph.ScanSpec,
 			m.tell(len(b), func(i int) (graph.VertexID, ShardRead) { return b[i].ID, ShardRead{Rows: 1} })
 			return yield(b)
 		}
-		for _, id := range m.order {
-			v := m.here[id]
+		for _, v := range m.scanned(spec) {
+			id := v.ID
 			if int(id.Slot())%memShards != shard || !scanMatches(v, spec) {
 				continue
 			}
@@ -387,4 +386,30 @@ func (m *memSource) Expand(ctx context.Context, ids []graph.VertexID,
 		return ids[i], ShardRead{Edges: int64(len(out[i].Edges))}
 	})
 	return out, nil
+}
+
+// scanned lists the vertices that a scan looks at, by id.
+func (m *memSource) scanned(spec *graph.ScanSpec) (out []*graph.Vertex) {
+	if spec.Index != graph.IndexExternal {
+		for _, id := range m.order {
+			out = append(out, m.here[id])
+		}
+		return out
+	}
+	for id, key := range m.keys {
+		if m.here[id] == nil && m.edges[id] != nil {
+			out = append(out, externalVertex(id, key))
+		}
+	}
+	slices.SortFunc(out, func(a, b *graph.Vertex) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+	return out
+}
+
+func externalVertex(id graph.VertexID, key string) *graph.Vertex {
+	s, _ := graph.ParseSymbol(key)
+	v := &graph.Vertex{ID: id, Kind: graph.ExternalSymbol, Key: key, Name: s.Name()}
+	if s.Manager == graph.ManagerUnresolved {
+		v.Kind = graph.UnresolvedRef
+	}
+	return v
 }

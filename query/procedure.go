@@ -21,8 +21,9 @@ type builtin struct {
 // builtins is never written after its making.
 var builtins = func() map[string]*builtin {
 	out := map[string]*builtin{}
-	for _, b := range slices.Concat(schemaProcedures(), codeProcedures(), searchProcedures()) {
-		out[b.Name] = &b
+	for _, b := range slices.Concat(showProcedures(), surveyProcedures(),
+		schemaProcedures(), codeProcedures(), searchProcedures()) {
+		out[b.Name], signatures[b.Name] = &b, &b.Procedure
 	}
 	return out
 }()

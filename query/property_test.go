@@ -263,27 +263,12 @@ func (x *matcher) path(i int) {
 	}
 	path := x.p.paths[i]
 	for _, v := range x.all {
-		if x.m.here[v] == nil && x.alone(path.start.name) {
-			continue // a vertex without edges in the pattern stands for what is ingested
+		if x.m.here[v] == nil && x.m.edges[v] == nil {
+			continue
 		}
 		x.routes[i] = []graph.VertexID{v}
 		x.node(path.start, v, func() { x.hop(i, 0, v) })
 	}
-}
-
-// alone tells whether a name stands in no hop and with no label.
-func (x *matcher) alone(name string) bool {
-	for _, path := range x.p.paths {
-		if path.start.name == name && (len(path.hops) > 0 || path.start.label != "") {
-			return false
-		}
-		for _, h := range path.hops {
-			if h.to.name == name {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // node goes on if v can stand for n.

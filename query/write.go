@@ -45,6 +45,9 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	if err != nil {
 		return nil, err
 	}
+	if q.Batches {
+		return nil, ErrBatches
+	}
 	d := draft.New(e.Source, id)
 	c, ctx := e.beginWith(ctx, read.NewWriter(d, e.Snapshot, e.Limits))
 	defer c.cancel()
@@ -56,14 +59,7 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	profile := e.profile(q)
 	err = exec.Run(ctx, c.r, q, exec.RunOptions{Params: params, Env: functions,
 		Procedures: c.procedure, Profile: profile, OnBound: func(err error) error { return err },
-		Sink: func(b Batch) error {
-			out.Batches = append(out.Batches, b)
-			bytes := int64(b.Len()*len(b)) * valueBytes
-			for _, column := range b {
-				bytes += value.Size(column)
-			}
-			return c.r.Charge(bytes)
-		}})
+		Sink: out.sink(c.r)})
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +71,18 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	out.Trailer = c.end("")
 	out.Trailer.Warnings, out.Trailer.Profile = warnings, profiled(q, profile)
 	return out, nil
+}
+
+// sink keeps the rows until the commit, and charges them to r.
+func (w *Written) sink(r *read.Reader) func(Batch) error {
+	return func(b Batch) error {
+		w.Batches = append(w.Batches, b)
+		bytes := int64(b.Len()*len(b)) * valueBytes
+		for _, column := range b {
+			bytes += value.Size(column)
+		}
+		return r.Charge(bytes)
+	}
 }
 
 // fits refuses a transaction that no log would take.

@@ -16,6 +16,9 @@ const scanBatch = 256
 //
 // A cursor is the key of the last index row looked at, without its owner.
 func (v *View) Scan(ctx context.Context, spec *graph.ScanSpec) ([]graph.Vertex, []byte, error) {
+	if spec.Index.Derived() {
+		return v.scanDerived(ctx, spec)
+	}
 	c, err := v.newScan(spec)
 	if err != nil {
 		return nil, nil, err
@@ -49,6 +52,10 @@ func (v *View) Scan(ctx context.Context, spec *graph.ScanSpec) ([]graph.Vertex, 
 func (v *View) Count(ctx context.Context, spec *graph.ScanSpec) (int64, error) {
 	s := *spec
 	s.Limit, s.Doc = 0, false
+	if s.Index.Derived() {
+		found, _, err := v.scanDerived(ctx, &s)
+		return int64(len(found)), err
+	}
 	c, err := v.newScan(&s)
 	if err != nil {
 		return 0, err
@@ -260,7 +267,8 @@ func (c *scan) fetch(k *candidate) (*graph.Vertex, error) {
 		return nil, nil
 	}
 	if c.spec.Index == graph.IndexKind {
-		if k.value() != graph.KindIndexValue(kinds.List()[0]) {
+		kinds &= m.IndexedKinds()
+		if kinds == 0 || k.value() != graph.KindIndexValue(kinds.List()[0]) {
 			return nil, nil
 		}
 		return m, nil

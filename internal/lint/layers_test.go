@@ -195,6 +195,7 @@ const layers = `
 5 | node/settings                         < internal/refdoc
 5 |                                       < internal/manual
 5 | codegraph api/... internal/localcluster node/settings < internal/deploytest
+5 | query/querytest/graded query/querytest/random query/value < internal/evalcypher
 5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
     codegraph node/wire internal/localcluster < internal/tck
 5 |                                       < internal/stdapi

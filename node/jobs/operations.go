@@ -82,6 +82,9 @@ func (s *Operations) ListOperations(ctx context.Context, req *longrunningpb.List
 		return nil, graph.Errorf(opList, graph.KindInvalid, "%q has no operations", req.GetName()).
 			WithRemedy("operations are listed under %q", parent)
 	}
+	if req.GetReturnPartialSuccess() {
+		return nil, graph.Errorf(opList, graph.KindUnsupported, "return_partial_success is not supported")
+	}
 	keep, err := parseFilter(req.GetFilter())
 	if err != nil {
 		return nil, err
@@ -168,30 +171,47 @@ func (s *Operations) CancelOperation(ctx context.Context,
 
 // parseFilter reads the part of AIP-160 that says what a few fields are to be.
 func parseFilter(text string) (func(entry) bool, error) {
-	want := map[string]string{}
+	var want [][2]string
 	for _, term := range strings.Split(text, " AND ") {
 		if strings.TrimSpace(text) == "" {
 			break
 		}
 		name, value, ok := strings.Cut(term, "=")
 		name, value = strings.TrimSpace(name), strings.TrimSpace(value)
-		if _, known := (entry{job: &jobtable.Job{}}).field(name); !ok || !known {
+		value, valid := filterValue(name, value)
+		if _, known := (entry{job: &jobtable.Job{}}).field(name); !ok || !known || !valid {
 			return nil, graph.Errorf(opList, graph.KindInvalid, "filter %q: cannot parse %q", text,
 				strings.TrimSpace(term)).WithRemedy(filterHelp)
 		}
-		if plain, err := strconv.Unquote(value); err == nil {
-			value = plain
-		}
-		want[name] = value
+		want = append(want, [2]string{name, value})
 	}
 	return func(e entry) bool {
-		for name, value := range want {
-			if has, _ := e.field(name); has != value {
+		for _, term := range want {
+			if has, _ := e.field(term[0]); has != term[1] {
 				return false
 			}
 		}
 		return true
 	}, nil
+}
+
+// filterValue returns the value of a filter term, and whether it is one value of the field's type.
+// Other AIP-160 syntax (OR, NOT, wildcards, parentheses) is refused rather than compared as text.
+func filterValue(field, text string) (string, bool) {
+	value, err := strconv.Unquote(text)
+	if err != nil {
+		if value = text; text == "" || strings.ContainsAny(text, " \t\n=<>!()\"'") {
+			return "", false
+		}
+	}
+	switch field {
+	case "done":
+		return value, value == "true" || value == "false"
+	case "metadata.shard_id":
+		_, err := strconv.ParseUint(value, 10, 64)
+		return value, err == nil
+	}
+	return value, !strings.Contains(value, "*")
 }
 
 // token names the place of a page's last operation, which may be forgotten before the next page is

@@ -151,7 +151,14 @@ func TestList(t *testing.T) {
 		}
 	}), "job-1 operator-op job-2")
 	wantNames(t, "under way", s.list("done = false AND metadata.source.repo = b", 0, nothing), "job-2")
+	wantNames(t, "contradiction", s.list("done = false AND done = true", 0, nothing), "")
+	partial := &longrunningpb.ListOperationsRequest{ReturnPartialSuccess: true}
+	if _, err := s.ListOperations(t.Context(), partial); !graph.IsKind(err, graph.KindUnsupported) {
+		t.Errorf("return_partial_success: %v", err)
+	}
 	for _, req := range []*longrunningpb.ListOperationsRequest{{Filter: "repo = b"}, {Filter: "done"},
+		{Filter: "done = true OR done = false"}, {Filter: "done = yes"}, {Filter: "done != true"},
+		{Filter: "metadata.source.repo = a OR b"}, {Filter: `metadata.source.repo = "a*"`},
 		{PageToken: "x"}, {Name: "jobs"}} {
 		if _, err := s.ListOperations(t.Context(), req); !graph.IsKind(err, graph.KindInvalid) {
 			t.Errorf("%v: %v", req, err)

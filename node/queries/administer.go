@@ -34,6 +34,9 @@ func administration(text string, params map[string]query.Value) *command {
 	if !ok || call.Star || call.Yield != nil || call.Where != nil {
 		return nil
 	}
+	if name := call.Procedure.Text; name != "dbms.listQueries" && name != "dbms.killQuery" {
+		return nil
+	}
 	if len(call.Args) == 0 {
 		return &command{}
 	}

@@ -54,7 +54,7 @@ func (s *Server) Execute(req *queryv1.ExecuteRequest,
 		}
 	}
 	if errors.Is(err, query.ErrWrites) {
-		return q.write(ctx, req, params, out.send)
+		return q.write(ctx, req, errors.Is(err, query.ErrBatches), params, out.send)
 	}
 	if err == nil {
 		err = out.finish(q.trailer(t))

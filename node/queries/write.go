@@ -3,6 +3,8 @@ package queries
 import (
 	"context"
 
+	"google.golang.org/grpc/metadata"
+
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/auth"
@@ -12,7 +14,7 @@ import (
 
 // write runs a query that writes: each of its attempts makes a view of its own, in the place and
 // with the memory of the question.
-func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
+func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest, inBatches bool,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
 	if req.GetReadOnly() {
 		return errReadOnly()
@@ -20,7 +22,7 @@ func (q *question) write(ctx context.Context, req *queryv1.ExecuteRequest,
 	if err := auth.From(ctx).RequireWriter(); err != nil {
 		return err
 	}
-	err := q.commit(ctx, req, params, send)
+	err := q.commit(ctx, req, inBatches, params, send)
 	if graph.IsKind(err, graph.KindCanceled) { // else it says what became of the changes
 		return failed(ctx, err)
 	}
@@ -32,12 +34,23 @@ func errReadOnly() error {
 		"the statement makes changes, and this request is read-only")
 }
 
+// retryHeader is what gRPC clients add when a retry policy repeats a call.
+const retryHeader = "grpc-previous-rpc-attempts"
+
 // commit runs a query that writes, and sends its answer when it has committed.
-func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest,
+func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest, inBatches bool,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
 	id, err := requestID(req)
 	if err != nil {
 		return err
+	}
+	if id == (graph.TxnID{}) && len(metadata.ValueFromIncomingContext(ctx, retryHeader)) > 0 {
+		return graph.Errorf("query.Execute", graph.KindUnknown,
+			"the client retried a write that has no request id; its first attempt may have committed").
+			WithRemedy("set request_id, or use the current service_config.json")
+	}
+	if inBatches {
+		return q.commitBatches(ctx, id, req, params, send)
 	}
 	var out *query.Written
 	var trailer *queryv1.Trailer

@@ -191,8 +191,9 @@ func pick(ids []graph.VertexID, positions []int) []graph.VertexID {
 func (s *Source) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
 	var v *topology.View
-	byName := spec.Index == graph.IndexNameLower ||
-		spec.Index == graph.IndexName && spec.Match == graph.MatchExact
+	byName := spec.Index == graph.IndexNameLower || spec.Index == graph.IndexUser ||
+		(spec.Index == graph.IndexName || spec.Index == graph.IndexExternal) &&
+			spec.Match == graph.MatchExact
 	if byName && !spec.Doc && spec.Cursor == nil {
 		v = s.open()
 	}
@@ -207,6 +208,9 @@ func (s *Source) Scan(ctx context.Context, spec *graph.ScanSpec,
 	found, odd, ok := v.Search(&low)
 	if !ok {
 		return s.Source.Scan(ctx, spec, yield)
+	}
+	if spec.Index.Derived() {
+		low = *spec
 	}
 	if err := s.judge(ctx, &low, found, odd); err != nil {
 		return err
@@ -238,7 +242,14 @@ func (s *Source) judge(ctx context.Context, spec *graph.ScanSpec, found [][]topo
 	for i := range list {
 		x := &list[i]
 		low := strings.ToLower(x.Name)
-		if !spec.Matches(low) || pointed.Has(x.Kind) || x.Kind == graph.KindNone ||
+		if spec.Index == graph.IndexUser {
+			low = "" // ids alone give the order
+		}
+		if spec.Index.Derived() {
+			if !spec.Finds(x) {
+				continue
+			}
+		} else if !spec.Matches(low) || pointed.Has(x.Kind) || x.Kind == graph.KindNone ||
 			spec.Kinds != 0 && spec.Kinds&x.KindSet() == 0 {
 			continue
 		}
@@ -270,7 +281,7 @@ func (s *Source) pass(ctx context.Context, spec *graph.ScanSpec, list []topology
 		}
 		vs = slices.DeleteFunc(vs, func(x graph.Vertex) bool {
 			return spec.Repo != 0 && x.Repo != spec.Repo ||
-				spec.Index == graph.IndexName && x.Name != spec.Value
+				(spec.Index == graph.IndexName || spec.Index == graph.IndexExternal) && x.Name != spec.Value
 		})
 		if spec.Limit > 0 {
 			vs = vs[:min(len(vs), left)]

@@ -38,7 +38,7 @@ type Part struct {
 }
 
 // Clause is one of *Match, *Unwind, *Call, *CallQuery, *With, *Return, *Create, *Merge, *Set,
-// *Remove, *Delete.
+// *Remove, *Delete, *Finish.
 type Clause interface {
 	Bounds() Span
 	clause()
@@ -62,6 +62,7 @@ type Unwind struct {
 // Call is CALL of a procedure.
 type Call struct {
 	Span
+	Optional  bool // a row for which it yields nothing goes on with nulls
 	Procedure Name // dotted
 	Implicit  bool // without parentheses: the arguments are parameters of the same names
 	Args      []Expr
@@ -80,10 +81,35 @@ type YieldItem struct {
 // body sees the variables that its first clause, a WITH of plain names, imports.
 type CallQuery struct {
 	Span
-	Scoped  bool   // names were given in parentheses, perhaps none
-	Star    bool   // CALL (*) { }: every variable
-	Imports []Name // CALL (a, b) { }
-	Body    *Statement
+	Scoped   bool   // names were given in parentheses, perhaps none
+	Star     bool   // CALL (*) { }: every variable
+	Imports  []Name // CALL (a, b) { }
+	Body     *Statement
+	Optional bool     // a row for which the body gives none goes on with nulls
+	Batches  *Batches // nil without IN TRANSACTIONS
+}
+
+// Batches is IN TRANSACTIONS after a subquery: it commits once for every so many rows.
+type Batches struct {
+	Span
+	Rows    Expr // nil if absent
+	OnError OnError
+	Status  Name // of REPORT STATUS AS; absent if not written
+}
+
+// OnError says what follows when one of several transactions fails.
+type OnError uint8
+
+// The choices of ON ERROR.
+const (
+	OnErrorFail OnError = iota
+	OnErrorContinue
+	OnErrorBreak
+)
+
+// Finish is FINISH, which ends a query without rows.
+type Finish struct {
+	Span
 }
 
 // Projection is what WITH and RETURN share. Its span is the whole clause.
@@ -144,6 +170,7 @@ type Set struct {
 // SetItem is one assignment. Target says which:
 //
 //	*Property   of.key = value; null removes the property
+//	*Index      of[key] = value, the same with a computed key
 //	*Variable   v = value replaces all properties by a map, or by those of a vertex or edge;
 //	            with Add, v += value changes only those that the map names
 //	*HasLabels  of:A:B adds labels; Value is nil
@@ -154,7 +181,7 @@ type SetItem struct {
 	Value  Expr
 }
 
-// Remove is REMOVE. Each item is a *Property or, for labels, a *HasLabels.
+// Remove is REMOVE. Each item is a *Property, an *Index or, for labels, a *HasLabels.
 type Remove struct {
 	Span
 	Items []Expr
@@ -187,3 +214,4 @@ func (*Merge) clause()     {}
 func (*Set) clause()       {}
 func (*Remove) clause()    {}
 func (*Delete) clause()    {}
+func (*Finish) clause()    {}

@@ -15,7 +15,11 @@
 //	ALL SHORTEST                      SHORTEST 1 GROUPS
 //	EXISTS { (a)-->(b) }              EXISTS { MATCH (a)-->(b) }
 //	SHOW QUERIES, KILL QUERY id       CALL dbms.listQueries(), CALL dbms.killQuery(id)
-//	:A:B, :A&B                        Labels with LabelAnd
+//	SHOW PROCEDURES                   CALL dbms.procedures(), and so on
+//	:A:B, :A&B, IS A&B                Labels with LabelAnd
+//	FOREACH (x IN l | SET ...)        CALL (*) { UNWIND l AS x SET ... }
+//	-[e WHERE c]->+                   (()-[e]->() WHERE c)+
+//	ORDER BY, SKIP or LIMIT alone     WITH * ORDER BY ...
 //
 // Invariants:
 //

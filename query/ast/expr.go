@@ -2,7 +2,7 @@ package ast
 
 // Expr is one of *Int, *Float, *String, *Bool, *Null, *List, *Map, *Param, *Variable, *Property,
 // *Index, *Slice, *HasLabels, *Unary, *Binary, *Chain, *IsNull, *Func, *Case, *ListComp,
-// *PatternComp, *Quantifier, *Reduce, *Pattern, *Subquery.
+// *PatternComp, *Quantifier, *Reduce, *Pattern, *Subquery, *MapProjection, *IsTyped, *Operand.
 type Expr interface {
 	Bounds() Span
 	expr()
@@ -149,6 +149,38 @@ type Case struct {
 type When struct {
 	Span
 	Cond, Then Expr
+	// Test says that Cond is not a value to compare the subject with, but conditions on an Operand,
+	// joined by OR: WHEN 1, > 5.
+	Test bool
+}
+
+// Operand stands for the subject of the Case around it.
+type Operand struct {
+	Span
+}
+
+// MapProjection is of{.key, variable, key: value, .*}. All entries are written out as key: value.
+type MapProjection struct {
+	Span
+	Of  *Variable
+	All bool // .*
+	Map *Map
+}
+
+// IsTyped is x IS [NOT] :: type or, with Form, x IS [NOT] NFC NORMALIZED.
+type IsTyped struct {
+	Span
+	X     Expr
+	Not   bool
+	Types []ValueType // any of them
+	Form  string
+}
+
+// ValueType is a type of values.
+type ValueType struct {
+	Name    string // as valueType() writes it: INTEGER, LIST, ZONED DATETIME
+	NotNull bool
+	Of      []ValueType // the elements of a LIST are of any of these
 }
 
 // ListComp is [var IN list WHERE cond | yield].
@@ -268,28 +300,31 @@ func (o Op) String() string { return opNames[o] }
 // Comparison tells whether the operator is one of = <> < <= > >=.
 func (o Op) Comparison() bool { return o >= Eq && o <= Ge }
 
-func (*Int) expr()         {}
-func (*Float) expr()       {}
-func (*String) expr()      {}
-func (*Bool) expr()        {}
-func (*Null) expr()        {}
-func (*List) expr()        {}
-func (*Map) expr()         {}
-func (*Param) expr()       {}
-func (*Variable) expr()    {}
-func (*Property) expr()    {}
-func (*Index) expr()       {}
-func (*Slice) expr()       {}
-func (*HasLabels) expr()   {}
-func (*Unary) expr()       {}
-func (*Binary) expr()      {}
-func (*Chain) expr()       {}
-func (*IsNull) expr()      {}
-func (*Func) expr()        {}
-func (*Case) expr()        {}
-func (*ListComp) expr()    {}
-func (*PatternComp) expr() {}
-func (*Quantifier) expr()  {}
-func (*Reduce) expr()      {}
-func (*Pattern) expr()     {}
-func (*Subquery) expr()    {}
+func (*Int) expr()           {}
+func (*Float) expr()         {}
+func (*String) expr()        {}
+func (*Bool) expr()          {}
+func (*Null) expr()          {}
+func (*List) expr()          {}
+func (*Map) expr()           {}
+func (*Param) expr()         {}
+func (*Variable) expr()      {}
+func (*Property) expr()      {}
+func (*Index) expr()         {}
+func (*Slice) expr()         {}
+func (*HasLabels) expr()     {}
+func (*Unary) expr()         {}
+func (*Binary) expr()        {}
+func (*Chain) expr()         {}
+func (*IsNull) expr()        {}
+func (*Func) expr()          {}
+func (*Case) expr()          {}
+func (*ListComp) expr()      {}
+func (*PatternComp) expr()   {}
+func (*Quantifier) expr()    {}
+func (*Reduce) expr()        {}
+func (*Pattern) expr()       {}
+func (*Subquery) expr()      {}
+func (*Operand) expr()       {}
+func (*MapProjection) expr() {}
+func (*IsTyped) expr()       {}

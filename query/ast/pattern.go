@@ -21,6 +21,9 @@ type Path struct {
 	Count  int // k of ShortestK and ShortestGroups, at least 1
 	Start  VertexPattern
 	Hops   []Hop
+	// Where joins the conditions written inside the pattern, (a WHERE cond), which hold before a
+	// search chooses among paths; nil if there are none.
+	Where Expr
 }
 
 // Hop leads to the vertex To, in the order of the text: over one edge pattern or, if Repeat is set,
@@ -55,12 +58,14 @@ type LabelOp uint8
 
 // The operators of label expressions.
 const (
-	NoLabels  LabelOp = iota // no condition
-	LabelIs                  // Name
-	LabelAnd                 // all of Of, which has two elements or more: :A:B or :A&B
-	LabelOr                  // any of Of, which has two elements or more: :A|B
-	LabelNot                 // not Of[0]: :!A
-	LabelWild                // any label at all: :%
+	NoLabels   LabelOp = iota // no condition
+	LabelIs                   // Name
+	LabelAnd                  // all of Of, which has two elements or more: :A:B or :A&B
+	LabelOr                   // any of Of, which has two elements or more: :A|B
+	LabelNot                  // not Of[0]: :!A
+	LabelWild                 // any label at all: :%
+	LabelAllOf                // all labels that Expr gives, a string or a list: :$(e)
+	LabelAnyOf                // any of them: :$any(e)
 )
 
 // Labels is a condition on the labels of a vertex, or on the type of an edge.
@@ -69,6 +74,41 @@ type Labels struct {
 	Op   LabelOp
 	Name Name
 	Of   []Labels
+	Expr Expr
+}
+
+// Exprs calls visit for the expressions of dynamic labels.
+func (l *Labels) Exprs(visit func(Expr)) {
+	each(visit, l.Expr)
+	for i := range l.Of {
+		l.Of[i].Exprs(visit)
+	}
+}
+
+// Dynamic reports whether a part of the condition is computed.
+func (l *Labels) Dynamic() (found bool) {
+	l.Exprs(func(Expr) { found = true })
+	return found
+}
+
+// List returns the labels of :A:B:$(e), which CREATE and SET can give. For other conditions ok is
+// false.
+func (l *Labels) List() (names []string, computed []Expr, ok bool) {
+	parts := []Labels{*l}
+	if l.Op == LabelAnd || l.Op == NoLabels {
+		parts = l.Of
+	}
+	for _, part := range parts {
+		switch part.Op {
+		case LabelIs:
+			names = append(names, part.Name.Text)
+		case LabelAllOf:
+			computed = append(computed, part.Expr)
+		default:
+			return nil, nil, false
+		}
+	}
+	return names, computed, true
 }
 
 // Names lists the names if the condition is a single name or the names joined by op; without a

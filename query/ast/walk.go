@@ -19,6 +19,7 @@ func Children(e Expr, visit func(Expr)) {
 		each(visit, e.Of, e.From, e.To)
 	case *HasLabels:
 		visit(e.Of)
+		e.Labels.Exprs(visit)
 	case *Unary:
 		visit(e.X)
 	case *Binary:
@@ -45,6 +46,10 @@ func compoundChildren(e Expr, visit func(Expr)) {
 			each(visit, e.Whens[i].Cond, e.Whens[i].Then)
 		}
 		each(visit, e.Else)
+	case *MapProjection:
+		each(visit, e.Of, e.Map)
+	case *IsTyped:
+		visit(e.X)
 	case *ListComp:
 		each(visit, e.List, e.Where, e.Yield)
 	case *PatternComp:
@@ -78,5 +83,14 @@ func PathExprs(p *Path, visit func(Expr)) {
 	each(visit, p.Start.Props)
 	for i := range p.Hops {
 		each(visit, p.Hops[i].Edge.Props, p.Hops[i].To.Props)
+	}
+}
+
+// LabelExprs is PathExprs for dynamic labels and types.
+func LabelExprs(p *Path, visit func(Expr)) {
+	p.Start.Labels.Exprs(visit)
+	for i := range p.Hops {
+		p.Hops[i].Edge.Types.Exprs(visit)
+		p.Hops[i].To.Labels.Exprs(visit)
 	}
 }

@@ -22,12 +22,13 @@ func (c *checker) call(call *ast.Call, alone bool) []Field {
 		}
 		c.given(call, known, alone)
 	}
-	if call.Star && !alone {
+	shown := call.Star && parse.Shown(call.Procedure.Text)
+	if call.Star && !alone && !shown {
 		c.fail(call.Span, parse.CodeSyntax, "YIELD * works only where the call is the whole query",
 			"name the columns")
 	}
 	var columns []Field
-	if known != nil && len(call.Yield) == 0 && alone {
+	if known != nil && len(call.Yield) == 0 && (alone || shown) {
 		columns = known.DefaultOut()
 		for _, out := range columns {
 			c.scope.bind(out.Name, out.Type)
@@ -104,8 +105,21 @@ func (c *checker) callQuery(q *ast.CallQuery) {
 		}
 		at = func(*ast.Part) *scope { return newScope(outer) }
 	}
+	wrote := c.plainWrites
 	for _, col := range c.statement(q.Body, at) {
 		c.declare(ast.Name{Span: q.Span, Text: col.Name}, col.Type)
+	}
+	b := q.Batches
+	if b == nil {
+		return
+	}
+	c.plainWrites, c.batches = wrote, b
+	c.bound(b.Rows, "the number of rows")
+	if b.Status.Present() {
+		if b.OnError == ast.OnErrorFail {
+			c.fail(b.Status.Span, parse.CodeSyntax, "REPORT STATUS needs ON ERROR CONTINUE or BREAK", "")
+		}
+		c.declare(b.Status, a(Map))
 	}
 }
 

@@ -37,6 +37,7 @@ type Field struct {
 type Info struct {
 	Columns []string // what RETURN, or a procedure that is called alone, gives; else empty
 	Writes  bool
+	Batches bool // it has CALL { } IN TRANSACTIONS
 }
 
 // Query judges a parsed query. The error is a *parse.Error.
@@ -55,7 +56,13 @@ func Query(s *ast.Statement, o Options) (info *Info, err error) {
 	for _, col := range c.statement(s, empty) {
 		columns = append(columns, col.Name)
 	}
-	return &Info{Columns: columns, Writes: c.writes}, nil
+	if c.batches != nil && (c.plainWrites || len(s.Parts) > 1) {
+		c.fail(c.batches.Span, parse.CodeUnsupported,
+			"a query with IN TRANSACTIONS cannot have a UNION or write elsewhere",
+			"move the other writes into a CALL { } IN TRANSACTIONS or another query")
+	}
+	return &Info{Columns: columns, Writes: c.writes || c.batches != nil, Batches: c.batches != nil},
+		nil
 }
 
 // empty is the scope at the start of a part that sees nothing.
@@ -111,8 +118,9 @@ func (c *checker) clause(clause ast.Clause) {
 		c.callQuery(clause)
 	case *ast.With:
 		c.projection(&clause.Projection, clause.Where, false)
+	case *ast.Finish:
 	default:
-		c.writes = true
+		c.writes, c.plainWrites = true, true
 		c.write(clause)
 	}
 }

@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/parse"
@@ -32,7 +33,7 @@ func (c *checker) expr(e ast.Expr) Type {
 		return a(String)
 	case *ast.Bool:
 		return a(Boolean)
-	case *ast.Null, *ast.Param:
+	case *ast.Null, *ast.Param, *ast.Operand:
 		return unknown
 	case *ast.Variable:
 		return c.lookup(e.Span, e.Name)
@@ -46,6 +47,7 @@ func (c *checker) expr(e ast.Expr) Type {
 		return Type{List, of.Of}
 	case *ast.HasLabels:
 		c.need(e.Of, Entity, "the operand of a label test")
+		e.Labels.Exprs(c.dynamicLabel)
 		return a(Boolean)
 	case *ast.List:
 		return c.list(e)
@@ -108,6 +110,10 @@ func (c *checker) list(e *ast.List) Type {
 // function judges a call.
 func (c *checker) function(e *ast.Func) Type {
 	f, ok := FindFunction(e.Name.Text)
+	if name, _, _ := strings.Cut(strings.ToLower(e.Name.Text), "."); name == "point" ||
+		name == "apoc" {
+		c.fail(e.Name.Span, parse.CodeUnsupported, "spatial and APOC functions are not supported", "")
+	}
 	if !ok {
 		hint := ""
 		if near := parse.Nearest(e.Name.Text, FunctionNames()); near != "" {

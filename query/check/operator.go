@@ -28,6 +28,12 @@ func (c *checker) operation(e ast.Expr) Type {
 	case *ast.IsNull:
 		c.expr(e.X)
 		return a(Boolean)
+	case *ast.IsTyped:
+		c.expr(e.X)
+		return a(Boolean)
+	case *ast.MapProjection:
+		c.need(e.Of, Map|Entity, "the subject of a map projection")
+		return c.expr(e.Map)
 	case *ast.Func:
 		return c.function(e)
 	case *ast.Case:

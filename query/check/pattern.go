@@ -16,6 +16,8 @@ func (c *checker) match(paths []ast.Path) {
 	}
 	for i := range paths {
 		ast.PathExprs(&paths[i], c.patternProps)
+		ast.LabelExprs(&paths[i], c.dynamicLabel)
+		c.where(paths[i].Where)
 	}
 }
 
@@ -115,8 +117,12 @@ func (c *checker) patternProps(e ast.Expr) {
 
 // labelNames refuses a condition on labels where labels are given or taken away.
 func (c *checker) labelNames(l *ast.Labels) {
-	if _, ok := l.Names(ast.LabelAnd); !ok {
+	l.Exprs(c.dynamicLabel)
+	if _, _, ok := l.List(); !ok {
 		c.fail(l.Span, parse.CodeSyntax, "these labels are a condition, not a list",
 			"join the labels with a colon: v:A:B")
 	}
 }
+
+// dynamicLabel judges what stands in $( ).
+func (c *checker) dynamicLabel(e ast.Expr) { c.need(e, String|List, "a dynamic label or type") }

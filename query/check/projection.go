@@ -205,6 +205,11 @@ func (c *checker) ambiguous(e ast.Expr, g *grouping) {
 	case *ast.Reduce:
 		defer g.local(e.Var.Text)()
 		defer g.local(e.Acc.Text)()
+	case *ast.MapProjection:
+		if !e.All && len(e.Map.Entries) > 0 { // its entries may be keys
+			c.ambiguous(e.Map, g)
+			return
+		}
 	case *ast.PatternComp:
 		return // its names are those of a pattern, which were judged with it
 	}

@@ -44,13 +44,15 @@ func (s *scope) visible() []string {
 
 // checker judges one query. It leaves by panicking with a *parse.Error; Query recovers it.
 type checker struct {
-	text       string
-	options    *Options
-	scope      *scope
-	aggregates aggregates
-	repeats    *grouping       // ORDER BY and WHERE may repeat these items; nil elsewhere
-	dropped    map[string]bool // variables that a projection did not pass on
-	writes     bool
+	text        string
+	options     *Options
+	scope       *scope
+	aggregates  aggregates
+	repeats     *grouping       // ORDER BY and WHERE may repeat these items; nil elsewhere
+	dropped     map[string]bool // variables that a projection did not pass on
+	writes      bool
+	plainWrites bool         // outside of IN TRANSACTIONS
+	batches     *ast.Batches // the last IN TRANSACTIONS
 }
 
 // fail leaves with an error at a place; hint may be empty.

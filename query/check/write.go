@@ -34,6 +34,9 @@ func (c *checker) create(p *ast.Path, merge bool) {
 	if p.Search != ast.AllPaths {
 		c.fail(p.Span, parse.CodeSyntax, "a path search cannot create paths", "use MATCH")
 	}
+	if p.Where != nil {
+		c.fail(p.Where.Bounds(), parse.CodeSyntax, "CREATE and MERGE take no WHERE in a pattern", "")
+	}
 	if _, ok := c.scope.find(p.Start.Var.Text); ok && len(p.Hops) == 0 && p.Start.Var.Present() {
 		c.fail(p.Start.Span, CodeBound, "variable "+p.Start.Var.Text+" is already bound",
 			"choose another name, or use SET to change it")
@@ -79,11 +82,12 @@ func (c *checker) newEdge(e *ast.EdgePattern, merge bool) {
 	case e.Length.Variable:
 		c.fail(e.Length.Span, CodeVarLength, "cannot create a variable-length edge",
 			"write out the edges one by one")
-	case e.Types.Op != ast.LabelIs:
+	case e.Types.Op != ast.LabelIs && e.Types.Op != ast.LabelAllOf:
 		c.fail(e.Span, CodeEdgeType, "a new edge needs exactly one type", "write -[:TYPE]->")
 	case e.Direction == ast.Both && !merge:
 		c.fail(e.Span, CodeDirection, "a new edge needs a direction", "write --> or <--")
 	}
+	e.Types.Exprs(c.dynamicLabel)
 	c.newProps(e.Props, merge)
 	if e.Var.Present() {
 		c.scope.bind(e.Var.Text, a(Edge))
@@ -118,6 +122,9 @@ func (c *checker) target(e ast.Expr) {
 	switch e := e.(type) {
 	case *ast.Property:
 		c.need(e.Of, Entity, "the target of a property update")
+	case *ast.Index:
+		c.need(e.Of, Entity, "the target of a property update")
+		c.need(e.Key, String, "a property key")
 	case *ast.HasLabels:
 		c.need(e.Of, Vertex, "the target of a label update")
 		c.labelNames(&e.Labels)

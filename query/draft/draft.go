@@ -27,6 +27,8 @@ type Draft struct {
 	at       map[graph.VertexID][]Edge // made here, by their ends
 	made     int                       // vertices and edges
 
+	derived map[string][]graph.Vertex // what the source gave for scans of derived indexes
+
 	recording bool
 	noted     []graph.ReadEntry // while recording
 	reads     map[graph.ReadEntry]bool
@@ -44,7 +46,8 @@ type vertex struct {
 // transaction that it will be.
 func New(src Source, txn graph.TxnID) *Draft {
 	return &Draft{src: src, txn: txn, vertices: map[graph.VertexID]*vertex{}, edges: map[Edge]*edge{},
-		at: map[graph.VertexID][]Edge{}, reads: map[graph.ReadEntry]bool{}}
+		at: map[graph.VertexID][]Edge{}, reads: map[graph.ReadEntry]bool{},
+		derived: map[string][]graph.Vertex{}}
 }
 
 // hold makes sure that vertices are known, so that they can be changed.
@@ -110,7 +113,7 @@ func (d *Draft) Lookup(ctx context.Context, ids []graph.VertexID, doc bool) (
 // Scan implements Source: first what the statement has not touched, then the rest.
 func (d *Draft) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
-	if err := d.readIndex(spec); err != nil {
+	if err := d.NoteScan(spec); err != nil {
 		return err
 	}
 	base := *spec
@@ -118,7 +121,7 @@ func (d *Draft) Scan(ctx context.Context, spec *graph.ScanSpec,
 		base.Limit += len(d.order) // so many may be left out
 	}
 	var stop error
-	err := d.src.Scan(ctx, &base, func(found []graph.Vertex) error {
+	err := d.scanSource(ctx, &base, func(found []graph.Vertex) error {
 		kept := make([]graph.Vertex, 0, len(found))
 		for i := range found {
 			if d.vertices[found[i].ID] == nil {
@@ -145,10 +148,32 @@ func (d *Draft) Scan(ctx context.Context, spec *graph.ScanSpec,
 	return yield(own)
 }
 
+// scanSource scans the source. Derived indexes are costly and MERGE asks for them row after row, so
+// each is read once.
+func (d *Draft) scanSource(ctx context.Context, spec *graph.ScanSpec,
+	yield func([]graph.Vertex) error) error {
+	if !spec.Index.Derived() || spec.Shard != 0 {
+		return d.src.Scan(ctx, spec, yield)
+	}
+	key := string(graph.AppendScanSpec(nil, spec))
+	all, ok := d.derived[key]
+	if ok {
+		return yield(all)
+	}
+	err := d.src.Scan(ctx, spec, func(found []graph.Vertex) error {
+		all = append(all, found...)
+		return yield(found)
+	})
+	if err == nil {
+		d.derived[key] = all
+	}
+	return err
+}
+
 // Count implements Source.
 func (d *Draft) Count(ctx context.Context, spec *graph.ScanSpec) (int64, error) {
 	if len(d.order) == 0 {
-		if err := d.readIndex(spec); err != nil {
+		if err := d.NoteScan(spec); err != nil {
 			return 0, err
 		}
 		return d.src.Count(ctx, spec)

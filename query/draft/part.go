@@ -19,6 +19,17 @@ type Changes struct {
 	LabelsRemoved   int64
 }
 
+// Add adds the changes of another transaction.
+func (c *Changes) Add(o *Changes) {
+	c.VerticesCreated += o.VerticesCreated
+	c.VerticesDeleted += o.VerticesDeleted
+	c.EdgesCreated += o.EdgesCreated
+	c.EdgesDeleted += o.EdgesDeleted
+	c.PropertiesSet += o.PropertiesSet
+	c.LabelsAdded += o.LabelsAdded
+	c.LabelsRemoved += o.LabelsRemoved
+}
+
 // Part returns the transaction, empty if nothing has changed: first what is made, then what is
 // changed, then what is deleted, edges before vertices.
 func (d *Draft) Part() (*graph.TxnPart, Changes) {

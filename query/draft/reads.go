@@ -40,13 +40,13 @@ func (d *Draft) enter(r graph.ReadEntry) {
 	}
 }
 
-// readIndex notes what a scan looks at. Of kinds, that is what transactions give them: a label.
+// NoteScan notes what a scan looks at. Of kinds, that is what transactions give them: a label.
 // What imports make has no properties that MERGE could look for, but for names, which have an
 // index.
-func (d *Draft) readIndex(spec *graph.ScanSpec) error {
+func (d *Draft) NoteScan(spec *graph.ScanSpec) error {
 	entry := graph.ReadEntry{Kind: graph.ReadIndex, Index: spec.Index, Value: spec.Value}
 	switch {
-	case !d.recording:
+	case !d.recording || spec.Index.Derived():
 		return nil
 	case spec.Index == graph.IndexKind && spec.Kinds != 0:
 		entry.Index = graph.IndexLabel
@@ -56,6 +56,11 @@ func (d *Draft) readIndex(spec *graph.ScanSpec) error {
 		}
 		return nil
 	case spec.Index == graph.IndexKind:
+		for _, k := range graph.Kinds { // a label of the schema takes a vertex out of the kind Custom
+			if k.Kind != graph.Custom && !k.Kind.External() {
+				d.read(graph.ReadEntry{Kind: graph.ReadIndex, Index: graph.IndexLabel, Value: k.Label})
+			}
+		}
 		entry.Value = graph.KindIndexValue(graph.Custom)
 	case spec.Match != graph.MatchExact:
 		return graph.Errorf("draft", graph.KindInternal,

@@ -23,7 +23,7 @@ type setStep struct {
 func itemExprs(items []plan.SetItem) []plan.Expr {
 	var out []plan.Expr
 	for i := range items {
-		out = append(out, items[i].Of, items[i].Value)
+		out = append(append(out, items[i].Of, items[i].Value), items[i].Dynamic...)
 	}
 	return out
 }
@@ -78,7 +78,7 @@ func (x *run) setAll(items []plan.SetItem, w row) error {
 		if err != nil {
 			return err
 		}
-		if err := x.change(of, c, len(it.Labels) > 0); err != nil {
+		if err := x.change(of, c, it.ChangesLabels()); err != nil {
 			return err
 		}
 	}
@@ -87,26 +87,57 @@ func (x *run) setAll(items []plan.SetItem, w row) error {
 
 // changeOf computes what an item changes.
 func (x *run) changeOf(it *plan.SetItem, w row) (*draft.Change, error) {
-	switch {
-	case it.Drop:
-		return &draft.Change{DropLabels: it.Labels}, nil
-	case len(it.Labels) > 0:
-		return &draft.Change{Labels: it.Labels}, nil
-	case it.Value == nil:
-		return &draft.Change{Remove: []string{it.Key}}, nil
+	if it.ChangesLabels() {
+		labels, err := x.labels(it.Labels, it.Dynamic, w)
+		if it.Drop {
+			return &draft.Change{DropLabels: labels}, err
+		}
+		return &draft.Change{Labels: labels}, err
+	}
+	key, err := x.key(it, w)
+	if err != nil || it.Value == nil {
+		return &draft.Change{Remove: []string{key}}, err
 	}
 	v, err := x.eval(it.Value, w)
 	if err != nil {
 		return nil, err
 	}
 	if it.Single {
-		v = map[string]any{it.Key: v}
+		v = map[string]any{key: v}
 	}
 	c, err := assignment(v)
 	if c.Replace = !it.Single && !it.Add; c.Replace {
 		c.Remove = nil
 	}
 	return c, err
+}
+
+// key returns the property that an item changes.
+func (x *run) key(it *plan.SetItem, w row) (string, error) {
+	if len(it.Dynamic) == 0 {
+		return it.Key, nil
+	}
+	v, err := x.eval(it.Dynamic[0], w)
+	if err != nil {
+		return "", err
+	}
+	return value.PropertyKey(v)
+}
+
+// labels returns the written labels with the computed ones.
+func (x *run) labels(labels []string, dynamic []plan.Expr, w row) ([]string, error) {
+	for _, e := range dynamic {
+		v, err := x.eval(e, w)
+		if err != nil {
+			return nil, err
+		}
+		more, err := value.LabelNames(v)
+		if err != nil {
+			return nil, err
+		}
+		labels = slices.Concat(labels, more)
+	}
+	return labels, nil
 }
 
 // change changes a vertex or an edge.

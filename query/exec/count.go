@@ -71,6 +71,9 @@ func (s *countReachStep) walk(w row) (ok bool, err error) {
 	if !ok {
 		return true, nil
 	}
+	if !s.search.adj.bare || op.Max == 0 {
+		return false, nil
+	}
 	itself := op.Min == 0
 	ok, err = s.x.r.Levels(s.x.ctx, &graph.Walk{From: from.ID, Max: op.Max, Edges: s.search.adj.spec},
 		func(found []graph.VertexID) error {

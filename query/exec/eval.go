@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
@@ -20,7 +21,9 @@ type run struct {
 	shard    uint64 // that the Exchange of the part is at; zero: all that the source has
 	width    int    // slots of a row
 	patterns value.Patterns
-	around   *body // the subquery whose steps are being built; nil outside of one
+	members  value.Members
+	edgeEnds []graph.VertexID // see findEdgeEnds
+	around   *body            // the subquery whose steps are being built; nil outside of one
 	steps    map[*plan.Steps]*elementSteps
 	profile  *Profile // nil if nobody asks what the steps take
 	within   any      // the step around those that are being built, or the part
@@ -189,6 +192,9 @@ func (x *run) operate(op ast.Op, l, r any) (any, error) {
 	if _, err := x.r.Live(x.ctx); err != nil { // operands may be long
 		return nil, err
 	}
+	if op == ast.MemberOf {
+		return x.members.In(l, r)
+	}
 	if op == ast.Regex {
 		return x.patterns.Matches(l, r)
 	}
@@ -225,12 +231,15 @@ func (x *run) caseOf(e *plan.Case, w row) (any, error) {
 			return nil, err
 		}
 	}
+	if e.Operand != nil {
+		w[e.Operand.N] = subject
+	}
 	for i, when := range e.When {
 		v, err := x.eval(when, w)
 		if err != nil {
 			return nil, err
 		}
-		if e.Subject != nil {
+		if e.Subject != nil && e.Operand == nil {
 			v = value.Equal(subject, v)
 		}
 		if v == true {

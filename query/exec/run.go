@@ -17,8 +17,9 @@ type RunOptions struct {
 	Sink       func(read.Batch) error
 	OnBound    func(error) error // nil to go on with a partial answer
 	// Request returns the text and the statistics that the plan was made of, for other nodes.
-	Request func() *fragment.Request
-	Profile *Profile // nil if nobody asks what the steps take
+	Request      func() *fragment.Request
+	Profile      *Profile     // nil if nobody asks what the steps take
+	Transactions Transactions // for a query with IN TRANSACTIONS
 }
 
 // Run runs a plan and passes its rows to sink in batches. It returns errors of bounds as they are:

@@ -2,128 +2,16 @@ package exec
 
 import (
 	"path"
+	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// seekStep finds vertices by key or id.
-type seekStep struct {
-	flow
-	op   *plan.Seek
-	need *plan.Need
-	all  *scanStep // for keys that ingest never gives
-}
-
-func (s *seekStep) push(b batch) error {
-	if err := s.x.prepare(b, s.need); err != nil {
-		return err
-	}
-	type hit struct {
-		row int
-		v   *read.Vertex
-	}
-	var hits []hit
-	var vs []*read.Vertex
-	w := make(row, s.x.width)
-	for i := range b.n {
-		values, err := s.x.values(s.op.By, b.load(w, i), s.op.Many)
-		if err != nil {
-			return err
-		}
-		seen := map[*read.Vertex]bool{}
-		for _, value := range values {
-			id, ok, made := s.identity(value)
-			if made {
-				if err := s.scanAll(w); err != nil {
-					return err
-				}
-				break
-			}
-			if v := s.x.r.Vertex(id); ok && !seen[v] {
-				seen[v] = true
-				vs = append(vs, v)
-				hits = append(hits, hit{i, v})
-			}
-		}
-	}
-	if err := s.x.r.Fetch(s.x.ctx, vs, false); err != nil {
-		return err
-	}
-	s.begin(b, s.op.To)
-	for _, h := range hits {
-		p, err := h.v.Read(false)
-		if err != nil {
-			return err
-		}
-		if p.Kind == graph.KindNone || !s.op.Labels.Meets(p) {
-			continue
-		}
-		if err := s.branch(h.row, &h.v.Vertex); err != nil {
-			return err
-		}
-	}
-	return s.flush()
-}
-
-// identity returns the id that a value stands for. A key that is none of ingest's can only be a
-// property that Cypher gave: made is set then.
-func (s *seekStep) identity(v any) (id graph.VertexID, ok, made bool) {
-	text, isText := v.(string)
-	if !s.op.Key {
-		id, ok = graph.ParseVertexID(text)
-		return id, ok && isText, false
-	}
-	if _, err := graph.ParseSymbol(text); err != nil || !isText {
-		return id, false, true
-	}
-	return graph.IDOf(text), true, false
-}
-
-// scanAll looks at all vertices and compares their keys.
-func (s *seekStep) scanAll(w row) error {
-	if s.all == nil {
-		compare := &plan.Binary{Op: ast.Eq, L: &plan.Prop{Of: s.op.To, Key: "key"}, R: s.op.By}
-		if s.op.Many {
-			compare.Op = ast.MemberOf
-		}
-		filter := &filterStep{flow: flow{x: s.x, next: s.next}, conds: []plan.Expr{compare},
-			need: plan.NeedOf(compare)}
-		s.all = newScanStep(flow{x: s.x, next: filter}, &plan.LabelScan{To: s.op.To,
-			Labels: s.op.Labels}, nil)
-	}
-	return s.all.push(batchOf(w))
-}
-
-// values computes what an index is asked for: a value, or those of a list, each once. Null matches
-// nothing.
-func (x *run) values(e plan.Expr, w row, many bool) ([]any, error) {
-	v, err := x.eval(e, w)
-	if err != nil || v == nil {
-		return nil, err
-	}
-	if !many {
-		return []any{v}, nil
-	}
-	list, _, err := value.Elements(v)
-	if err != nil {
-		return nil, err
-	}
-	var out []any
-	seen := map[string]bool{}
-	for _, v := range list {
-		if key := value.Key(v); v != nil && !seen[key] {
-			seen[key] = true
-			out = append(out, v)
-		}
-	}
-	return out, nil
-}
-
-// scanStep finds vertices by an index. What it finds for a second row it keeps, so that a
+// scanStep finds vertices by an index, and those that the index misses: external ones, and those
+// that Cypher gave the label or the property. What it finds for a second row it keeps, so that a
 // product of two patterns scans once for each value.
 type scanStep struct {
 	flow
@@ -135,9 +23,20 @@ type scanStep struct {
 	asked   bool
 	cached  map[string][]*read.Vertex
 	at      int // Reader.writes when they were found
-	// other is the repository that the row at hand asks for, if there is none of that name: then it
-	// can only be a property that Cypher gave.
-	other any
+	missed  map[string]*unindexed
+	lookups int // values that were looked up
+}
+
+// fewLookups is how many values are looked up one by one among the vertices that no index has.
+// For more, all of those are read once.
+const fewLookups = 8
+
+// scanRequest is what one row asks of a scan.
+type scanRequest struct {
+	specs  []graph.ScanSpec
+	missed []graph.ScanSpec // find what specs miss, and may find the same again
+	values []any            // of an exact lookup
+	repo   any              // the value that the property must have, if the scan has a Repo
 }
 
 func newScanStep(f flow, op *plan.LabelScan, index *plan.IndexScan) *scanStep {
@@ -167,10 +66,12 @@ func (s *scanStep) push(b batch) error {
 
 // row scans for one row; a single row needs no cache.
 func (s *scanStep) row(at int, single bool) error {
-	specs, err := s.specs(s.trunk.row(at))
+	q, err := s.request(s.trunk.row(at))
 	if err != nil {
 		return err
 	}
+	s.lookups += len(q.values)
+	seen := map[graph.VertexID]bool{}
 	emit := func(vs []*read.Vertex) error {
 		s.expect(len(vs))
 		for _, v := range vs {
@@ -178,7 +79,7 @@ func (s *scanStep) row(at int, single bool) error {
 			if err != nil {
 				return err
 			}
-			if !s.op.Labels.Meets(p) || s.other != nil && !sameRepo(p, s.other) {
+			if !s.meets(p, q) || s.repeats(p, seen) {
 				continue
 			}
 			if err := s.branch(at, &v.Vertex); err != nil {
@@ -190,14 +91,14 @@ func (s *scanStep) row(at int, single bool) error {
 		}
 		return nil
 	}
-	if len(specs) > 1 {
-		emit = s.once(emit)
-	}
-	for i := range specs {
-		if single {
-			err = s.scan(&specs[i], emit)
-		} else {
-			err = s.fromCache(&specs[i], emit)
+	for i, spec := range slices.Concat(q.specs, q.missed) {
+		switch {
+		case i >= len(q.specs) && q.values != nil && s.lookups > fewLookups:
+			err = s.byValue(&spec, q.values, emit)
+		case single || spec.Index == graph.IndexExternal && q.values != nil:
+			err = s.scan(&spec, q, emit)
+		default:
+			err = s.fromCache(&spec, emit)
 		}
 		if err != nil {
 			return err
@@ -206,54 +107,83 @@ func (s *scanStep) row(at int, single bool) error {
 	return nil
 }
 
-// once passes on each vertex once. By labels only those are found twice that Cypher gave some.
-func (s *scanStep) once(emit func([]*read.Vertex) error) func([]*read.Vertex) error {
-	seen := map[graph.VertexID]bool{}
-	return func(vs []*read.Vertex) error {
-		var fresh []*read.Vertex
-		for _, v := range vs {
-			if seen[v.ID] {
-				continue
-			}
-			if fresh = append(fresh, v); s.index != nil || v.Props == nil || len(v.Props.Labels) > 0 {
-				seen[v.ID] = true
-			}
-		}
-		return emit(fresh)
+// meets reports whether a vertex has the labels and the repository that are asked for.
+func (s *scanStep) meets(p *graph.Vertex, q *scanRequest) bool {
+	if !s.op.Labels.Meets(p) {
+		return false
 	}
+	if s.op.Repo == nil {
+		return true
+	}
+	if given, ok := p.Properties["repo"]; ok {
+		return value.Equal(s.x.opts.Env.Load(given), q.repo) == true
+	}
+	name, _ := q.repo.(string)
+	return name != "" && name == s.x.r.Snapshot().RepoName(p.Repo)
 }
 
-// specs returns what has to be scanned for a row; nothing where that cannot match.
-func (s *scanStep) specs(w row) ([]graph.ScanSpec, error) {
-	repo, err := s.repo(w)
-	if err != nil {
-		return nil, err
+// repeats reports whether a vertex was passed on before. By labels only those can be found twice
+// that Cypher has changed.
+func (s *scanStep) repeats(p *graph.Vertex, seen map[graph.VertexID]bool) bool {
+	if s.index == nil && len(p.Labels) == 0 && p.Properties["repo"] == nil && p.Properties[""] == nil {
+		return false
 	}
-	if s.other != nil {
-		return otherSpecs(s.op.Labels), nil
+	had := seen[p.ID]
+	seen[p.ID] = true
+	return had
+}
+
+// request returns what has to be scanned for a row.
+func (s *scanStep) request(w row) (q *scanRequest, err error) {
+	q = &scanRequest{}
+	var repo graph.RepoID
+	if s.op.Repo != nil {
+		if q.repo, err = s.x.eval(s.op.Repo, w); err != nil || q.repo == nil {
+			return q, err
+		}
+		name, _ := q.repo.(string)
+		q.specs = []graph.ScanSpec{{Index: graph.IndexUser, Value: "repo"}}
+		var known bool
+		if repo, known = s.x.r.Snapshot().RepoID(name); !known {
+			return q, s.x.noteScans(labelSpecs(s.op.Labels, 0))
+		}
 	}
-	if s.op.Pointed {
-		return labelSpecs(nil, 0), nil
+	if s.index != nil {
+		values, err := s.x.values(s.index.By, w, s.index.Many)
+		if err != nil || len(values) == 0 {
+			return &scanRequest{}, err
+		}
+		if specs, ok := s.indexSpecs(values, repo); ok {
+			q.specs = append(specs, q.specs...)
+			return q, s.indexMisses(q, values)
+		}
 	}
-	if s.index == nil {
-		return labelSpecs(s.op.Labels, repo), nil
+	q.specs = append(labelSpecs(s.op.Labels, repo), q.specs...)
+	if s.op.Repo != nil { // the scan by repo finds those with a label as well
+		return q, nil
 	}
-	values, err := s.x.values(s.index.By, w, s.index.Many)
-	if err != nil {
-		return nil, err
+	if l := s.op.Labels; l != nil && (!l.Find.All || !l.External()) {
+		q.missed = []graph.ScanSpec{{Index: graph.IndexUser}}
 	}
+	if s.op.Labels.External() {
+		q.missed = append(q.missed, graph.ScanSpec{Index: graph.IndexExternal})
+	}
+	return q, nil
+}
+
+// indexSpecs returns the lookups of some values; it is not ok for what no index has.
+func (s *scanStep) indexSpecs(values []any, repo graph.RepoID) (out []graph.ScanSpec, ok bool) {
 	spec := graph.ScanSpec{Index: s.index.Index, Match: s.index.Match, Repo: repo}
 	if l := s.op.Labels; l != nil && !l.Find.All && l.Find.Kinds != 0 {
 		if spec.Kinds = l.Find.Kinds; len(l.Find.Names) > 0 {
-			spec.Kinds |= graph.NewKindSet(graph.Custom)
+			spec.Kinds = 0
 		}
 	}
-	var out []graph.ScanSpec
 	seen := map[string]bool{}
 	for _, v := range values {
 		text, ok := v.(string)
-		if !ok || text == "" { // no index has such names, which only Cypher gives
-			return labelSpecs(s.op.Labels, repo), nil
+		if !ok || text == "" {
+			return nil, false
 		}
 		names := []string{text}
 		switch {
@@ -264,47 +194,42 @@ func (s *scanStep) specs(w row) ([]graph.ScanSpec, error) {
 		}
 		for _, name := range names {
 			if !seen[name] {
-				seen[name] = true
-				spec.Value = name
+				seen[name], spec.Value = true, name
 				out = append(out, spec)
 			}
 		}
 	}
-	return out, nil
+	return out, true
 }
 
-// repo returns the repository to look in, zero for any, and sets other.
-func (s *scanStep) repo(w row) (graph.RepoID, error) {
-	s.other = nil
-	if s.op.Repo == nil {
-		return 0, nil
+// property is the one that the index is asked for.
+func (s *scanStep) property() string {
+	switch {
+	case s.index.Qualified:
+		return "qualified_name"
+	case s.index.Base:
+		return "path"
 	}
-	v, err := s.x.eval(s.op.Repo, w)
-	if err != nil {
-		return 0, err
-	}
-	name, _ := v.(string)
-	id, ok := s.x.r.Snapshot().RepoID(name)
-	if !ok {
-		s.other = []any{v} // not nil, even if v is
-	}
-	return id, nil
+	return "name"
 }
 
-// sameRepo compares the property that Cypher gave a vertex.
-func sameRepo(v *graph.Vertex, other any) bool {
-	return value.Equal([]any{v.Properties["repo"]}, other) == true
-}
-
-// otherSpecs says where the vertices are that only Cypher gives labels.
-func otherSpecs(l *plan.Labels) []graph.ScanSpec {
-	if l != nil && !l.Find.All {
-		return nil
+// indexMisses adds the scans that find what the index does not have.
+func (s *scanStep) indexMisses(q *scanRequest, values []any) error {
+	if s.index.Match == graph.MatchExact {
+		q.values = values
 	}
-	return []graph.ScanSpec{{Index: graph.IndexKind, Kinds: graph.NewKindSet(graph.Custom)}}
+	user := graph.ScanSpec{Index: graph.IndexUser, Value: s.property()}
+	q.missed = append(q.missed, user)
+	if s.op.Repo == nil && s.op.Labels.External() {
+		q.missed = append(q.missed, graph.ScanSpec{Index: graph.IndexExternal})
+	}
+	if user.ReadsUserVertices() {
+		return s.x.noteScans(labelSpecs(s.op.Labels, 0))
+	}
+	return nil
 }
 
-// labelSpecs says where the vertices with some labels are.
+// labelSpecs says where the stored indexes have the vertices with some labels.
 func labelSpecs(l *plan.Labels, repo graph.RepoID) []graph.ScanSpec {
 	spec := graph.ScanSpec{Index: graph.IndexKind, Repo: repo}
 	if l == nil || l.Find.All {
@@ -321,14 +246,42 @@ func labelSpecs(l *plan.Labels, repo graph.RepoID) []graph.ScanSpec {
 	return out
 }
 
-func (s *scanStep) scan(spec *graph.ScanSpec, emit func([]*read.Vertex) error) error {
+// scan reads one index. External vertices are narrowed by the names that the request looks up.
+func (s *scanStep) scan(spec *graph.ScanSpec, q *scanRequest,
+	emit func([]*read.Vertex) error) error {
 	if s.byShard {
 		spec.Shard = s.x.shard
 	}
-	if s.op.Pointed {
-		return s.scanPointed(emit)
+	if spec.Index != graph.IndexExternal || s.index == nil || q == nil {
+		return s.x.scan(spec, emit)
 	}
-	return s.x.r.Scan(s.x.ctx, spec, emit)
+	for _, lookup := range q.specs {
+		if lookup.Index != graph.IndexName { // all are asked for
+			return s.x.scan(spec, emit)
+		}
+		spec.Value, spec.Match = lookup.Value, lookup.Match
+		if err := s.x.scan(spec, emit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// byValue passes on the vertices of a scan whose property has one of the values.
+func (s *scanStep) byValue(spec *graph.ScanSpec, values []any,
+	emit func([]*read.Vertex) error) error {
+	key := string(graph.AppendScanSpec(nil, spec))
+	if s.missed == nil {
+		s.missed = map[string]*unindexed{}
+	}
+	if s.missed[key] == nil {
+		s.missed[key] = &unindexed{x: s.x}
+	}
+	vs, err := s.missed[key].having(spec, s.property(), values)
+	if err != nil {
+		return err
+	}
+	return emit(vs)
 }
 
 func (s *scanStep) fromCache(spec *graph.ScanSpec, emit func([]*read.Vertex) error) error {
@@ -338,7 +291,7 @@ func (s *scanStep) fromCache(spec *graph.ScanSpec, emit func([]*read.Vertex) err
 	key := string(graph.AppendScanSpec(nil, spec))
 	vs, ok := s.cached[key]
 	if !ok {
-		err := s.scan(spec, func(batch []*read.Vertex) error {
+		err := s.scan(spec, nil, func(batch []*read.Vertex) error {
 			vs = append(vs, batch...)
 			return s.x.r.Charge(int64(len(batch)) * 8)
 		})
@@ -349,77 +302,14 @@ func (s *scanStep) fromCache(spec *graph.ScanSpec, emit func([]*read.Vertex) err
 			s.cached = map[string][]*read.Vertex{}
 		}
 		s.cached[key] = vs
+	} else if err := s.x.noteScans([]graph.ScanSpec{*spec}); err != nil {
+		return err
 	}
-	for at := 0; at < len(vs); at += read.BatchRows {
-		part := vs[at:min(at+read.BatchRows, len(vs))]
+	for part := range slices.Chunk(vs, read.BatchRows) {
 		if err := s.x.r.Fetch(s.x.ctx, part, false); err != nil {
 			return err
 		}
 		if err := emit(part); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// scanPointed finds all vertices, and those that edges lead to and nobody describes.
-func (s *scanStep) scanPointed(emit func([]*read.Vertex) error) error {
-	stored := map[*read.Vertex]bool{}
-	var ends []*read.Vertex
-	seen := map[*read.Vertex]bool{}
-	all := &graph.ScanSpec{Index: graph.IndexKind}
-	err := s.x.r.Scan(s.x.ctx, all, func(batch []*read.Vertex) error {
-		for _, v := range batch {
-			stored[v] = true
-		}
-		spec := graph.ExpandSpec{Out: true}
-		err := s.x.r.Expand(s.x.ctx, batch, spec, func(_ int, edges []graph.HalfEdge) error {
-			for i := range edges {
-				if v := s.x.r.Vertex(edges[i].Other); !seen[v] && !stored[v] {
-					seen[v] = true
-					ends = append(ends, v)
-				}
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		if err := s.x.r.Charge(int64(len(batch)) * 64); err != nil {
-			return err
-		}
-		return emit(batch)
-	})
-	if err != nil {
-		return err
-	}
-	return s.emitEnds(ends, stored, emit)
-}
-
-func (s *scanStep) emitEnds(ends []*read.Vertex, stored map[*read.Vertex]bool,
-	emit func([]*read.Vertex) error) error {
-	for at := 0; at < len(ends); at += read.BatchRows {
-		part := ends[at:min(at+read.BatchRows, len(ends))]
-		var found []*read.Vertex
-		for _, v := range part {
-			if !stored[v] {
-				found = append(found, v)
-			}
-		}
-		if err := s.x.r.Fetch(s.x.ctx, found, false); err != nil {
-			return err
-		}
-		kept := found[:0]
-		for _, v := range found {
-			p, err := v.Read(false)
-			if err != nil {
-				return err
-			}
-			if p.Kind != graph.KindNone {
-				kept = append(kept, v)
-			}
-		}
-		if err := emit(kept); err != nil {
 			return err
 		}
 	}
@@ -432,44 +322,46 @@ type countStep struct {
 	op *plan.CountScan
 }
 
-func (s *countStep) push(b batch) error {
+func (s *countStep) push(b batch) (err error) {
 	scan := newScanStep(s.flow, &plan.LabelScan{Labels: s.op.Labels, Repo: s.op.Repo}, nil)
-	totals := make(column, b.n)
-	for at := range totals {
-		specs, err := scan.specs(b.row(at))
+	b.cols[s.op.To.N], err = fill(b.n, func(at int) (any, error) {
+		q, err := scan.request(b.row(at))
 		if err != nil {
-			return err
+			return nil, err
 		}
-		var total int64
-		for i := range specs {
-			n, err := s.count(&specs[i], i > 0 || scan.other != nil, scan.other)
-			if err != nil {
-				return err
-			}
-			total += n
-		}
-		totals[at] = total
+		return s.count(scan, q)
+	})
+	if err != nil {
+		return err
 	}
-	b.cols[s.op.To.N] = totals
 	return s.pass(b)
 }
 
-// count counts what one index finds. Where that needs a look at the vertices, few are there: those
-// with a label by Cypher that stands for kinds as well, which another index counts, and those that
-// Cypher made.
-func (s *countStep) count(spec *graph.ScanSpec, look bool, repo any) (int64, error) {
-	if !look {
-		return s.x.r.Count(s.x.ctx, spec)
-	}
-	var n int64
-	err := s.x.r.Scan(s.x.ctx, spec, func(vs []*read.Vertex) error {
-		for _, v := range vs {
-			twice := s.op.Labels != nil && v.Props.KindSet()&s.op.Labels.Find.Kinds != 0
-			if !twice && (repo == nil || sameRepo(v.Props, repo)) {
-				n++
-			}
+// count has the first index count by itself. The other scans find few vertices: each corrects the
+// number if the index lacks it, or has it although Cypher gave it another repository.
+func (s *countStep) count(scan *scanStep, q *scanRequest) (n int64, err error) {
+	specs := slices.Concat(q.specs, q.missed)
+	counted := func(*graph.Vertex) bool { return false }
+	if len(specs) > 0 && !specs[0].Index.Derived() {
+		if n, err = s.x.r.Count(s.x.ctx, &specs[0]); err != nil {
+			return 0, err
 		}
-		return nil
-	})
+		counted, specs = specs[0].Finds, specs[1:]
+	}
+	seen := map[graph.VertexID]bool{}
+	for i := 0; err == nil && i < len(specs); i++ {
+		err = s.x.scan(&specs[i], func(vs []*read.Vertex) error {
+			for _, v := range vs {
+				switch meets := scan.meets(v.Props, q); {
+				case scan.repeats(v.Props, seen):
+				case meets && !counted(v.Props):
+					n++
+				case !meets && counted(v.Props):
+					n--
+				}
+			}
+			return nil
+		})
+	}
 	return n, err
 }

@@ -14,45 +14,135 @@ type shortestStep struct {
 	flow
 	op   *plan.Shortest
 	adj  *adjacency
-	held int64 // bytes of trails
+	back *adjacency // the same edges from their other end
+	held int64      // bytes of trails
+
+	accept   *body // nil if every path counts
+	row      row   // at hand
+	accepted []bool
 }
 
-func newShortestStep(f flow, op *plan.Shortest) *shortestStep {
-	return &shortestStep{flow: f, op: op, adj: newAdjacency(f.x, &plan.Expand{Out: op.Out, In: op.In,
-		Types: op.Types})}
+func newShortestStep(f flow, op *plan.Shortest) (s *shortestStep, err error) {
+	s = &shortestStep{flow: f, op: op,
+		adj: newAdjacency(f.x, &plan.Expand{Out: op.Out, In: op.In, Types: op.Types, Each: op.Each}),
+		back: newAdjacency(f.x, &plan.Expand{Out: op.In, In: op.Out, Types: op.Types, Each: op.Each,
+			Reverse: true, Reach: true})}
+	if op.Accept != nil {
+		s.accept, err = f.x.newBody(op.Accept, (*acceptEnd)(s))
+	}
+	return s, err
 }
 
 func (s *shortestStep) push(b batch) error {
+	return s.adj.each(b, func(b batch) error { return s.back.each(b, s.searchAll) })
+}
+
+func (s *shortestStep) searchAll(b batch) error {
 	s.begin(b, s.op.Edges)
 	for at := range b.n {
 		from, ok := read.VertexOf(b.of(s.op.From).at(at))
 		to, ok2 := read.VertexOf(b.of(s.op.To).at(at))
-		if !ok || !ok2 {
+		if !ok || !ok2 || s.op.Min > s.op.Max {
 			continue
+		}
+		if s.accept != nil {
+			s.row = b.row(at)
 		}
 		paths, err := s.search(&read.PathSearch{From: from, To: to, Out: s.op.Out, In: s.op.In,
 			Types: s.op.Types.Set, Named: s.op.Types.Named, Max: s.op.Max})
+		for i := 0; err == nil && i < len(paths); i++ {
+			err = s.branch(at, edgeList(paths[i]))
+		}
 		if err != nil {
 			return err
-		}
-		for _, path := range paths {
-			edges := make([]any, len(path))
-			for i, e := range path {
-				edges[i] = &e.Edge
-			}
-			if err := s.branch(at, edges); err != nil {
-				return err
-			}
 		}
 	}
 	return s.flush()
 }
 
-// search finds one path from both ends, and more of them by trails.
+// acceptable returns the paths that meet the conditions of the search.
+func (s *shortestStep) acceptable(paths [][]*read.EdgeHandle) (out [][]*read.EdgeHandle,
+	err error) {
+	if s.accept == nil {
+		return paths, nil
+	}
+	for part := range slices.Chunk(paths, read.BatchRows) {
+		b := batchOf(s.row).pick(make([]int32, len(part)))
+		b.cols[s.op.Edges.N], s.accepted = make(column, b.n), make([]bool, b.n)
+		for i, path := range part {
+			b.cols[s.op.Edges.N][i] = edgeList(path)
+		}
+		if err := s.accept.run(b); err != nil {
+			return nil, err
+		}
+		for i, path := range part {
+			if s.accepted[i] {
+				out = append(out, path)
+			}
+		}
+	}
+	return out, nil
+}
+
+// acceptEnd is where the conditions of a shortestStep lead.
+type acceptEnd shortestStep
+
+func (s *acceptEnd) push(b batch) error {
+	for _, number := range b.of(s.op.Accept.Row) {
+		s.accepted[number.(int64)] = true
+	}
+	return nil
+}
+
+func (s *acceptEnd) finish() error { return nil }
+
+// search finds one shortest path, which mostly will do, and else goes through trails.
 func (s *shortestStep) search(q *read.PathSearch) ([][]*read.EdgeHandle, error) {
 	if s.op.Count > 1 || s.op.Groups || q.From == q.To {
 		return s.trails(q)
 	}
+	one := s.fromBothEnds
+	if len(s.op.Each) > 0 {
+		one = s.downhill
+	}
+	paths, err := one(q)
+	if err != nil || len(paths) == 0 {
+		return nil, err
+	}
+	if len(paths[0]) >= s.op.Min {
+		if paths, err = s.acceptable(paths); err != nil || len(paths) > 0 {
+			return paths, err
+		}
+	}
+	return s.trails(q)
+}
+
+// downhill finds one shortest path by always going nearer to the target.
+func (s *shortestStep) downhill(q *read.PathSearch) ([][]*read.EdgeHandle, error) {
+	left, err := s.distances(q, false)
+	if _, reached := left[q.From]; err != nil || !reached {
+		return nil, err
+	}
+	var path []*read.EdgeHandle
+	for at := q.From; at != q.To; {
+		if err := s.adj.read([]*read.Vertex{at}); err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(s.adj.lists[at], func(l link) bool {
+			d, ok := left[l.to]
+			return ok && d == left[at]-1
+		})
+		if i < 0 {
+			return nil, graph.Errorf("query.Expand", graph.KindInternal,
+				"an edge of %s is at one of its ends only", at.ID)
+		}
+		path, at = append(path, s.adj.lists[at][i].edge), s.adj.lists[at][i].to
+	}
+	return [][]*read.EdgeHandle{path}, nil
+}
+
+// fromBothEnds finds one shortest path where all edges of the types may be followed.
+func (s *shortestStep) fromBothEnds(q *read.PathSearch) ([][]*read.EdgeHandle, error) {
 	r, ctx := s.x.r, s.x.ctx
 	ids, found, err := r.ShortestPath(ctx, *q)
 	if err != nil || !found {
@@ -75,7 +165,7 @@ type waiting map[int][]*trail
 // trails makes paths longer in the order of the length that they will have at least, which the
 // distances to the target tell: so it meets the shortest first, and none that leads nowhere.
 func (s *shortestStep) trails(q *read.PathSearch) ([][]*read.EdgeHandle, error) {
-	left, err := s.distances(q)
+	left, err := s.distances(q, s.op.Count > 1 || s.op.Min > 1 || s.accept != nil || q.From == q.To)
 	if err != nil {
 		return nil, err
 	}
@@ -115,12 +205,17 @@ func (s *shortestStep) ofLength(total int, to *read.Vertex, left map[*read.Verte
 	for len(ahead[total]) > 0 {
 		level := ahead[total]
 		delete(ahead, total)
+		var arrived [][]*read.EdgeHandle
 		for _, t := range level {
 			if t.at == to && t.depth >= s.op.Min {
-				out = append(out, t.edges())
+				arrived = append(arrived, t.edges())
 			}
 		}
-		if !s.op.Groups && len(out) >= s.op.Count {
+		arrived, err := s.acceptable(arrived)
+		if err != nil {
+			return nil, err
+		}
+		if out = append(out, arrived...); !s.op.Groups && len(out) >= s.op.Count {
 			break
 		}
 		longer, err := s.longer(level)
@@ -166,31 +261,30 @@ func (s *shortestStep) longer(level []*trail) ([]*trail, error) {
 	return out, nil
 }
 
-// distances returns how far it is from each vertex to the target. Where only the shortest paths are
-// wanted, those that are farther than the start do not matter.
-func (s *shortestStep) distances(q *read.PathSearch) (map[*read.Vertex]int, error) {
+// distances returns how far it is from each vertex to the target. Unless all are wanted, it leaves
+// out those that are farther than the start.
+func (s *shortestStep) distances(q *read.PathSearch, all bool) (map[*read.Vertex]int, error) {
 	const bytes = 48
 	r := s.x.r
 	out := map[*read.Vertex]int{q.To: 0}
 	level := []*read.Vertex{q.To}
-	defer func() { r.Release(int64(len(out)) * bytes) }()
+	defer func() { r.Release(int64(len(out)-1) * bytes) }()
 	for depth := 1; depth <= q.Max && len(level) > 0; depth++ {
-		if _, reached := out[q.From]; reached && s.op.Count == 1 && q.From != q.To {
+		if _, reached := out[q.From]; reached && !all {
 			break
 		}
+		if err := s.back.read(level); err != nil {
+			return nil, err
+		}
 		var next []*read.Vertex
-		err := r.Expand(s.x.ctx, level, q.Spec(q.In, q.Out), func(_ int, edges []graph.HalfEdge) error {
-			before := len(out)
-			for i := range edges {
-				v := r.Vertex(edges[i].Other)
-				if _, had := out[v]; !had {
-					out[v] = depth
-					next = append(next, v)
+		for _, v := range level {
+			for _, l := range s.back.lists[v] {
+				if _, had := out[l.to]; !had {
+					out[l.to], next = depth, append(next, l.to)
 				}
 			}
-			return r.Charge(int64(len(out)-before) * bytes)
-		})
-		if err != nil {
+		}
+		if err := r.Charge(int64(len(next)) * bytes); err != nil {
 			return nil, err
 		}
 		level = next

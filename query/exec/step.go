@@ -42,10 +42,13 @@ func (x *run) build(ops []plan.Op, last step) (step, error) {
 func (x *run) step(op plan.Op, f flow) (step, error) {
 	switch op := op.(type) {
 	case *plan.Seek:
-		return &seekStep{flow: f, op: op, need: plan.NeedOf(op.By)}, nil
+		return &seekStep{flow: f, op: op, need: plan.NeedOf(op.By), user: unindexed{x: x}}, nil
 	case *plan.IndexScan:
 		return newScanStep(f, &plan.LabelScan{To: op.To, Labels: op.Labels, Repo: op.Repo}, op), nil
 	case *plan.LabelScan:
+		if len(op.Join) > 0 {
+			return newJoinStep(f, op), nil
+		}
 		return newScanStep(f, op, nil), nil
 	case *plan.Exchange:
 		return newExchangeStep(f, op)
@@ -54,7 +57,7 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 	case *plan.Expand:
 		switch {
 		case op.Reach:
-			return &reachStep{flow: f, op: op, adj: newAdjacency(x, op)}, nil
+			return newReachStep(f, op), nil
 		case op.For != nil:
 			return &fusedStep{flow: f, op: op}, nil
 		case op.Variable:
@@ -66,7 +69,7 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 	case *plan.Ends:
 		return &endsStep{flow: f, op: op}, nil
 	case *plan.Shortest:
-		return newShortestStep(f, op), nil
+		return newShortestStep(f, op)
 	case *plan.Repeat:
 		return newRepeatStep(f, op)
 	case *plan.Choose:

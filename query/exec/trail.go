@@ -3,7 +3,6 @@ package exec
 import (
 	"slices"
 
-	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
 )
@@ -31,7 +30,9 @@ const (
 	trailBytes = 144
 )
 
-func (s *trailStep) push(b batch) error {
+func (s *trailStep) push(b batch) error { return s.adj.each(b, s.walk) }
+
+func (s *trailStep) walk(b batch) error {
 	groups, vs := bySource(b.of(s.op.From))
 	var level []*trail
 	for i, v := range vs {
@@ -168,142 +169,4 @@ func (s *trailStep) found(t *trail) error {
 		out[s.op.Edge.N] = edges
 	}
 	return s.emit(out)
-}
-
-// reachStep finds what paths lead to, each end once: a breadth-first search from each row.
-type reachStep struct {
-	flow
-	op  *plan.Expand
-	adj *adjacency
-}
-
-// reachGroup is how many searches go on at a time, so that they share requests for edges.
-const reachGroup = 64
-
-// search is one breadth-first search.
-type search struct {
-	rows     []int // of the batch at hand
-	seen     map[*read.Vertex]struct{}
-	frontier []*read.Vertex
-}
-
-func (s *reachStep) push(b batch) error {
-	groups, vs := bySource(b.of(s.op.From))
-	s.begin(b, s.op.To)
-	if len(vs) == 1 { // several searches take turns, and rows have an order
-		if ok, err := s.walk(groups[0], vs[0]); err != nil {
-			return err
-		} else if ok {
-			return s.flush()
-		}
-	}
-	for at := 0; at < len(vs); at += reachGroup {
-		var searches []*search
-		for i := at; i < min(at+reachGroup, len(vs)); i++ {
-			searches = append(searches, &search{rows: groups[i], seen: map[*read.Vertex]struct{}{},
-				frontier: []*read.Vertex{vs[i]}})
-		}
-		held, err := s.searchAll(searches)
-		s.x.r.Release(held)
-		if err != nil {
-			return err
-		}
-	}
-	return s.flush()
-}
-
-// walk leaves a search to the source, if it can walk.
-func (s *reachStep) walk(rows []int, from *read.Vertex) (ok bool, err error) {
-	q := &search{rows: rows}
-	begun := s.op.Min > 0
-	begin := func() error {
-		if begun {
-			return nil
-		}
-		begun = true
-		return s.found(q, from)
-	}
-	w := &graph.Walk{From: from.ID, Max: s.op.Max, Edges: s.adj.spec}
-	ok, err = s.x.r.Reach(s.x.ctx, w, func(to *read.Vertex) error {
-		if err := begin(); err != nil || s.op.Min == 0 && to == from {
-			return err
-		}
-		return s.found(q, to)
-	})
-	if ok && err == nil {
-		err = begin()
-	}
-	return ok, err
-}
-
-// searchAll runs searches level by level and returns what memory they charged.
-func (s *reachStep) searchAll(searches []*search) (held int64, err error) {
-	const seenBytes = 32
-	if s.op.Min == 0 {
-		for _, q := range searches {
-			q.seen[q.frontier[0]] = struct{}{}
-			if err := s.found(q, q.frontier[0]); err != nil {
-				return held, err
-			}
-		}
-	}
-	for depth := 0; depth < s.op.Max; depth++ {
-		var frontier []*read.Vertex
-		for _, q := range searches {
-			frontier = append(frontier, q.frontier...)
-		}
-		if len(frontier) == 0 {
-			break
-		}
-		if err := s.adj.read(frontier); err != nil {
-			return held, err
-		}
-		for _, q := range searches {
-			before := len(q.seen)
-			if err := s.grow(q); err != nil {
-				return held, err
-			}
-			n := int64(len(q.seen)-before) * seenBytes
-			held += n
-			if err := s.x.r.Charge(n); err != nil {
-				return held, err
-			}
-		}
-	}
-	return held, nil
-}
-
-func (s *reachStep) grow(q *search) error {
-	var next []*read.Vertex
-	for _, v := range q.frontier {
-		links := s.adj.lists[v]
-		if err := s.x.r.Visited(len(links)); err != nil {
-			return err
-		}
-		for i := range links {
-			to := links[i].to
-			if _, had := q.seen[to]; had {
-				continue
-			}
-			q.seen[to] = struct{}{}
-			next = append(next, to)
-			if err := s.found(q, to); err != nil {
-				return err
-			}
-		}
-	}
-	q.frontier = next
-	return nil
-}
-
-func (s *reachStep) found(q *search, v *read.Vertex) error {
-	for _, at := range q.rows {
-		if s.op.Into && s.trunk.of(s.op.To).at(at) != any(&v.Vertex) {
-			continue
-		}
-		if err := s.branch(at, &v.Vertex); err != nil {
-			return err
-		}
-	}
-	return nil
 }

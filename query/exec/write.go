@@ -17,6 +17,8 @@ func (x *run) writeStep(op plan.Op, f flow) (step, error) {
 		return &gateStep{flow: f, op: op}, nil
 	case *plan.Create:
 		return &createStep{flow: f, op: op, need: plan.NeedOf(creationExprs(op)...)}, nil
+	case *plan.Transactions:
+		return newTransactionsStep(f, op)
 	case *plan.Merge:
 		return newMergeStep(f, op)
 	case *plan.Set:
@@ -49,7 +51,7 @@ func (s *gateStep) finish() error {
 	rows := s.waits
 	s.x.r.Release(s.held)
 	s.waits, s.held = nil, 0
-	if s.op.Relies {
+	if s.op.Relies && s.x.r.Draft != nil {
 		s.x.rely(rows)
 	}
 	for part := range slices.Chunk(rows, read.BatchRows) {
@@ -97,9 +99,9 @@ func creationExprs(op *plan.Create) []plan.Expr {
 	for _, it := range op.Items {
 		switch it := it.(type) {
 		case *plan.NewVertex:
-			out = append(out, it.Props)
+			out = append(append(out, it.Props), it.Dynamic...)
 		case *plan.NewEdge:
-			out = append(out, it.Props)
+			out = append(append(out, it.Props), it.Dynamic...)
 		}
 	}
 	return out
@@ -143,7 +145,11 @@ func (x *run) createVertex(op *plan.NewVertex, w row) error {
 	if err != nil {
 		return err
 	}
-	v, err := x.r.Draft.NewVertex(op.Labels, props)
+	labels, err := x.labels(op.Labels, op.Dynamic, w)
+	if err != nil {
+		return err
+	}
+	v, err := x.r.Draft.NewVertex(labels, props)
 	if err != nil {
 		return err
 	}
@@ -168,6 +174,15 @@ func (x *run) createEdge(op *plan.NewEdge, w row) error {
 		return err
 	}
 	id := draft.Edge{From: ends[0].ID, Type: op.Type, To: ends[1].ID}
+	if len(op.Dynamic) > 0 {
+		names, err := x.labels(nil, op.Dynamic, w)
+		if err != nil {
+			return err
+		}
+		if id.Type, err = value.EdgeType(names); err != nil {
+			return err
+		}
+	}
 	half, err := x.r.Draft.NewEdge(x.ctx, id, props)
 	if err != nil {
 		return read.SourceError(x.ctx, err)

@@ -16,7 +16,7 @@ Feature: Refusals
       | (a)-[:X]->{1,(b)                      | UnexpectedSyntax           |
       | (a) ((a)-->(b)){1,3}                  | VariableAlreadyBound       |
       | (x) ((a)-->(b)) (y)                   | UnexpectedSyntax           |
-      | ((a)-->(b) WHERE a.n < 3)             | UnexpectedSyntax           |
+      | (a)-[r*2 WHERE r.n]->(b)              | UnexpectedSyntax           |
       | ((a)){2}                              | UnexpectedSyntax           |
       | SHORTEST 0 (a)-->+(b)                 | UnexpectedSyntax           |
       | shortestPath((a))                     | UnexpectedSyntax           |

@@ -8,7 +8,7 @@ import (
 )
 
 // version changes with the bytes, and with what steps that print alike do.
-const version = 1
+const version = 2
 
 // Request asks for the rows that one shard gives for the Exchange of a query.
 //

@@ -10,6 +10,7 @@ func (p *parser) match() *ast.Match {
 	}
 	p.expectWord(kwMatch)
 	m.Paths = p.paths()
+	p.plannerHints()
 	m.Where = p.where()
 	m.Span = p.span(start)
 	return m
@@ -36,11 +37,14 @@ func (p *parser) unwind() *ast.Unwind {
 // call reads CALL of a procedure or of a subquery.
 func (p *parser) call(in body) ast.Clause {
 	start := p.at()
+	optional := p.acceptWord(kwOptional)
 	p.advance()
 	if p.cur.kind == tokLBrace || p.cur.kind == tokLParen {
-		return p.callQuery(start, in)
+		c := p.callQuery(start, in)
+		c.Optional = optional
+		return c
 	}
-	c := &ast.Call{Procedure: p.dotted(), Implicit: true}
+	c := &ast.Call{Procedure: p.dotted(), Implicit: true, Optional: optional}
 	if p.accept(tokLParen) {
 		c.Implicit = false
 		c.Args = p.exprs(tokRParen)
@@ -74,6 +78,7 @@ func (p *parser) callQuery(start int, in body) *ast.CallQuery {
 		}
 		p.expect(tokRParen)
 	}
+	outermost := in == wholeQuery
 	if in != ofExpr {
 		in = ofCall
 	}
@@ -83,8 +88,10 @@ func (p *parser) callQuery(start int, in body) *ast.CallQuery {
 	p.expect(tokRBrace)
 	p.leave()
 	if p.cur.kw == kwIn {
-		p.fail(p.at(), CodeUnsupported, "CALL { } IN TRANSACTIONS is not supported",
-			"send the rows in several queries")
+		if !outermost {
+			p.fail(p.at(), CodeComposition, "IN TRANSACTIONS cannot be used inside a subquery", "")
+		}
+		c.Batches = p.batches()
 	}
 	c.Span = p.span(start)
 	return c
@@ -132,11 +139,16 @@ func (p *parser) projection(out *ast.Projection) {
 	if !out.Star || p.accept(tokComma) {
 		out.Items = p.items()
 	}
+	p.order(out)
+}
+
+// order reads ORDER BY, SKIP and LIMIT, all optional.
+func (p *parser) order(out *ast.Projection) {
 	if p.acceptWord(kwOrder) {
 		p.expectWord(kwBy)
 		out.OrderBy = p.sortItems()
 	}
-	if p.acceptWord(kwSkip) {
+	if p.acceptWord(kwSkip) || p.acceptPhrase("OFFSET") != "" {
 		out.Skip = p.expr()
 	}
 	if p.acceptWord(kwLimit) {
@@ -152,6 +164,8 @@ func (p *parser) items() []ast.Item {
 		p.refusePattern(item.Expr)
 		if p.acceptWord(kwAs) {
 			item.As = p.variable()
+		} else if e, ok := item.Expr.(*ast.MapProjection); ok { // n{.name} is called n
+			item.As = ast.Name{Span: e.Of.Span, Text: e.Of.Name}
 		}
 		item.Span = p.span(start)
 		items = append(items, item)

@@ -146,7 +146,12 @@ func (p *parser) caseOf() ast.Expr {
 	for p.cur.kw == kwWhen {
 		at := p.at()
 		p.advance()
-		w := ast.When{Cond: p.expr()}
+		var w ast.When
+		if c.Subject != nil {
+			w = p.alternatives()
+		} else {
+			w.Cond = p.expr()
+		}
 		p.expectWord(kwThen)
 		w.Then = p.expr()
 		w.Span = p.span(at)
@@ -175,7 +180,7 @@ func (p *parser) subquery() ast.Expr {
 	s := &ast.Subquery{Kind: subqueryKinds[p.cur.kw]}
 	p.advance()
 	p.expect(tokLBrace)
-	if p.clauseAhead() {
+	if p.clauseAhead() && p.ahead(1) != tokEq {
 		s.Body = p.statement(ofExpr)
 	} else {
 		s.Body = p.bareBody()

@@ -8,35 +8,38 @@
 // repeat; "a , ..." is a list of one or more):
 //
 //	query    = [EXPLAIN | PROFILE] [AS OF (string | int | param)]
-//	           (parts | SHOW QUERIES [yield] | KILL QUERY expr) [";"]
+//	           (parts | show | KILL QUERY expr) [";"]
+//	show     = SHOW name [where | YIELD ("*" | name [AS name] , ...) order [where] [return]]
 //	parts    = part { UNION [ALL] part }
 //	part     = { reads | writes | with } [return]   after writes, WITH comes before what reads
 //	reads    = [OPTIONAL] MATCH path , ... [where]
 //	         | UNWIND expr AS name
 //	         | CALL name { "." name } ["(" [expr , ...] ")"] [yield]
-//	         | CALL ["(" ["*" | name , ...] ")"] "{" parts "}"
+//	         | CALL ["(" ["*" | name , ...] ")"] "{" parts "}" [IN TRANSACTIONS ...]
 //	writes   = CREATE path , ...
 //	         | MERGE path { ON (CREATE | MATCH) SET set , ... }
 //	         | SET set , ... | REMOVE target , ... | [DETACH] DELETE expr , ...
+//	         | FOREACH "(" name IN expr "|" writes { writes } ")"
 //	set      = target "=" expr | name ("=" | "+=") expr | target   which is labels then
 //	target   = expr "." name | expr labels
 //	yield    = YIELD ("*" | name [AS name] , ...) [where]
 //	with     = WITH project [where]
 //	return   = RETURN project
 //	project  = [DISTINCT] ("*" | expr [AS name] , ...)
-//	           [ORDER BY expr [ASC | DESC] , ...] [SKIP expr] [LIMIT expr]
+//	           order
+//	order    = [ORDER BY expr [ASC | DESC] , ...] [SKIP expr] [LIMIT expr]
 //	path     = [name "="] ((shortestPath | allShortestPaths) "(" chain ")" | [search] chain)
 //	search   = SHORTEST [int] [GROUPS] | (ANY | ALL) [SHORTEST]
 //	chain    = vertex { edge vertex | repeat [vertex] }   which may begin with repeat
 //	repeat   = "(" chain [where] ")" times
-//	vertex   = "(" [name] [labels] [map | param] ")"
+//	vertex   = "(" [name] [labels] [map | param] [where] ")"
 //	edge     = ["<"] "-" ["[" [name] [labels] ["*" [int] [".." [int]]] [map | param] "]"] "-" [">"]
 //	           [times]
 //	times    = "+" | "*" | "{" int "}" | "{" [int] "," [int] "}"
 //	labels   = ":" any
 //	any      = all { "|" [":"] all }
 //	all      = label { (":" | "&") label }
-//	label    = name | "%" | "!" label | "(" any ")"
+//	label    = name | "%" | "!" label | "(" any ")" | "$" [ALL | ANY] "(" expr ")"
 //
 // Operators, weakest first: OR; XOR; AND; NOT; comparison (chained); IN, STARTS WITH, ENDS WITH,
 // CONTAINS, =~, IS [NOT] NULL; + - ||; * / %; ^; unary + -; label; property, index and slice.

@@ -38,12 +38,16 @@ func (p *parser) expr() ast.Expr { return p.operators(precOr) }
 // operators reads operands joined by operators that bind at least as tightly as least.
 func (p *parser) operators(least int) ast.Expr {
 	start := p.at()
-	left := p.prefix(least)
+	return p.operatorsAfter(start, p.prefix(least), least)
+}
+
+// operatorsAfter is operators when the first operand has been read.
+func (p *parser) operatorsAfter(start int, left ast.Expr, least int) ast.Expr {
 	var compared ast.Expr // left, if it is a comparison that a further one would chain to
 	for {
-		if p.cur.kw == kwIs && least <= precPredicate {
+		if (p.cur.kw == kwIs || p.typeAhead()) && least <= precPredicate {
 			p.countOperator()
-			left = p.isNull(start, left)
+			left = p.is(start, left)
 			continue
 		}
 		op := p.operator()
@@ -88,14 +92,6 @@ func chainOn(left ast.Expr, t ast.ChainTerm, span ast.Span) ast.Expr {
 	}
 	b := left.(*ast.Binary)
 	return &ast.Chain{Span: span, First: b.Left, Rest: []ast.ChainTerm{{Op: b.Op, X: b.Right}, t}}
-}
-
-// isNull reads IS [NOT] NULL after its operand.
-func (p *parser) isNull(start int, x ast.Expr) ast.Expr {
-	p.advance()
-	not := p.acceptWord(kwNot)
-	p.expectWord(kwNull)
-	return &ast.IsNull{Span: p.span(start), X: x, Not: not}
 }
 
 // operator is the binary operator at the current token.
@@ -221,6 +217,9 @@ func (p *parser) postfix(start int, e ast.Expr) ast.Expr {
 			p.countOperator()
 			e = p.index(start, e)
 		case tokColon:
+			if p.typeAhead() {
+				return e
+			}
 			p.advance()
 			labels := p.labels()
 			return &ast.HasLabels{Span: p.span(start), Of: e, Labels: labels}

@@ -5,7 +5,7 @@ import "strings"
 // hint is the advice for the unexpected current token, or "".
 func (p *parser) hint() string {
 	for _, advice := range []func(*parser) string{
-		foreignOperator, foreignWord, otherCypher, clauseOrder, reservedName, closestWord,
+		foreignOperator, foreignWord, clauseOrder, reservedName, closestWord,
 	} {
 		if h := advice(p); h != "" {
 			return h
@@ -47,22 +47,7 @@ func foreignWord(p *parser) string {
 		return "filter aggregates with WITH ... WHERE ..."
 	case "LIKE":
 		return "use STARTS WITH, ENDS WITH, CONTAINS or =~"
-	case "OFFSET":
-		return "use SKIP"
-	}
-	return ""
-}
 
-// otherCypher recognises what other databases add to the language.
-func otherCypher(p *parser) string {
-	operand := p.i > 0 && p.wants.has(termOperator)
-	switch {
-	case p.cur.kw == kwWhere && p.wants.has(term(tokRParen)):
-		return "put the condition after the pattern: MATCH (n) WHERE ..."
-	case p.cur.kind == tokLBrace && operand:
-		return "a map is written {name: v.name}; all properties are properties(v)"
-	case p.cur.kind == tokIdent && strings.EqualFold(p.text[p.cur.start:p.cur.end], "USING"):
-		return "indexes are chosen by the planner; EXPLAIN shows which"
 	}
 	return ""
 }

@@ -6,6 +6,9 @@ import "github.com/codegraphdb/codegraph/query/ast"
 // weak to strong, by "|", by "&" or ":", and by "!" before a name. "%" is any name.
 func (p *parser) labels() ast.Labels {
 	start := p.prevEnd - 1
+	if p.text[start] != ':' { // after IS
+		start = p.at()
+	}
 	l := p.labelsOr()
 	l.Start = start
 	return l
@@ -53,6 +56,8 @@ func (p *parser) label() ast.Labels {
 	case tokPercent:
 		p.advance()
 		return ast.Labels{Span: p.span(start), Op: ast.LabelWild}
+	case tokParam:
+		return p.dynamicLabel()
 	case tokBang:
 		p.enter()
 		p.advance()
@@ -73,4 +78,26 @@ func (p *parser) label() ast.Labels {
 	}
 	name := p.name()
 	return ast.Labels{Span: name.Span, Op: ast.LabelIs, Name: name}
+}
+
+// dynamicLabel reads $(e), $all(e) or $any(e).
+func (p *parser) dynamicLabel() ast.Labels {
+	start, l := p.at(), ast.Labels{Op: ast.LabelAllOf}
+	word := p.upper(p.cur)
+	if p.ahead(1) != tokLParen || word != "$" && word != "$ALL" && word != "$ANY" {
+		p.fail(start, CodeSyntax, "a parameter cannot stand for a label or type", "write :$($name)")
+	}
+	if word == "$ANY" {
+		l.Op = ast.LabelAnyOf
+	}
+	p.advance()
+	saved := p.barStops
+	p.barStops = false
+	p.enter()
+	p.advance()
+	l.Expr = p.expr()
+	p.expect(tokRParen)
+	p.leave()
+	p.barStops, l.Span = saved, p.span(start)
+	return l
 }

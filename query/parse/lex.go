@@ -180,7 +180,7 @@ func (l *lexer) param() {
 		return
 	}
 	l.identTail()
-	if l.pos == start+1 {
+	if l.pos == start+1 && l.peek(0) != '(' { // $( starts a dynamic label
 		l.fail(start, CodeSyntax, `"$" must be followed by the name of a parameter`, "")
 		return
 	}
@@ -245,7 +245,7 @@ func (l *lexer) decimal() tok {
 }
 
 func (l *lexer) digits() {
-	for asciiDigit(l.peek(0)) {
+	for asciiDigit(l.peek(0)) || l.peek(0) == '_' && asciiDigit(l.peek(1)) {
 		l.pos++
 	}
 }

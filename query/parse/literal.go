@@ -12,14 +12,15 @@ import (
 // be too large.
 func validNumber(text string, kind tok) bool {
 	if kind == tokFloat {
-		_, err := strconv.ParseFloat(text, 64)
+		_, err := strconv.ParseFloat(strings.ReplaceAll(text, "_", ""), 64)
 		return err == nil || errors.Is(err, strconv.ErrRange)
 	}
-	if len(text) > 1 && text[0] == '0' && (asciiDigit(text[1]) || text[1]|0x20 == 'b') {
+	if len(text) > 1 && text[0] == '0' &&
+		(asciiDigit(text[1]) || text[1] == '_' || text[1]|0x20 == 'b') {
 		return false
 	}
 	_, err := strconv.ParseUint(text, 0, 64)
-	return !strings.Contains(text, "_") && (err == nil || errors.Is(err, strconv.ErrRange))
+	return err == nil || errors.Is(err, strconv.ErrRange)
 }
 
 func numberHint(text string) string {
@@ -30,7 +31,7 @@ func numberHint(text string) string {
 		return "0x is followed by digits from 0 to f, 0o by digits from 0 to 7"
 	}
 	if strings.Contains(text, "_") {
-		return "numbers are written without _"
+		return "_ stands between two digits"
 	}
 	return "a name cannot start with a digit; quote it with backticks"
 }

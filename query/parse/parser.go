@@ -27,6 +27,7 @@ type parser struct {
 	operatorCount int
 	barStops      bool // a "|" ends the expression: it is not part of a label condition
 	lexErr        *Error
+	inline        ast.Expr // the WHERE of the vertices and edges of the path that is being read
 }
 
 // Query parses the text of one query. The error is an *Error.

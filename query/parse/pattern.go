@@ -69,7 +69,10 @@ func (p *parser) selector(path *ast.Path) {
 	}
 	if !p.acceptWord(kwShortestK) {
 		if either && !all {
-			path.Search, path.Count = ast.ShortestK, 1
+			path.Search, path.Count = ast.ShortestK, p.pathCount()
+		}
+		if either {
+			p.acceptPhrase("PATHS", "PATH")
 		}
 		return
 	}
@@ -77,17 +80,55 @@ func (p *parser) selector(path *ast.Path) {
 	if all {
 		path.Search = ast.ShortestGroups
 	}
-	if either {
-		return
+	if !either {
+		path.Count = p.pathCount()
 	}
-	if at := p.at(); p.cur.kind == tokInt {
-		if path.Count = p.count("the number of paths", ""); path.Count == 0 {
-			p.fail(at, CodeSyntax, "the number of paths must be at least 1", "")
-		}
-	}
-	if p.acceptWord(kwGroups) {
+	p.acceptPhrase("PATHS", "PATH")
+	if !either && (p.acceptWord(kwGroups) || p.acceptPhrase("GROUP") != "") {
 		path.Search = ast.ShortestGroups
 	}
+}
+
+// pathCount reads how many paths are wanted; 1 if that is not written.
+func (p *parser) pathCount() int {
+	at := p.at()
+	if p.cur.kind != tokInt {
+		return 1
+	}
+	n := p.count("the number of paths", "")
+	if n == 0 {
+		p.fail(at, CodeSyntax, "the number of paths must be at least 1", "")
+	}
+	return n
+}
+
+// gather collects the conditions inside a path into it, until the function that it returns is
+// called.
+func (p *parser) gather(path *ast.Path) func() {
+	outer := p.inline
+	p.inline = nil
+	return func() { path.Where, p.inline = p.inline, outer }
+}
+
+// both joins two conditions, of which either may be nil.
+func both(a, b ast.Expr) ast.Expr {
+	switch {
+	case a == nil:
+		return b
+	case b == nil:
+		return a
+	}
+	at := ast.Span{Start: a.Bounds().Start, End: b.Bounds().End}
+	return &ast.Binary{Span: at, Op: ast.And, Left: a, Right: b}
+}
+
+// inlineWhere reads the WHERE of a vertex or edge pattern, nil if there is none.
+func (p *parser) inlineWhere() ast.Expr {
+	if p.cur.kw != kwWhere {
+		return nil
+	}
+	p.countOperator()
+	return p.where()
 }
 
 // count reads a whole number that fits into an int on every machine.
@@ -106,12 +147,18 @@ func (p *parser) count(what, hint string) int {
 
 // elements reads the vertices, edges and repeated paths of a path pattern.
 func (p *parser) elements(path *ast.Path) {
+	defer p.gather(path)()
 	if !p.groupAhead() {
 		path.Start = p.vertex()
 	} else if r := p.group(); r.Length.Variable {
 		path.Hops = append(path.Hops, p.repeated(r))
 	} else {
-		path.Start, path.Hops = r.Path.Start, r.Path.Hops
+		path.Start, path.Hops, p.inline = r.Path.Start, r.Path.Hops, r.Where
+		if r.Path.Var.Present() && path.Var.Present() {
+			p.fail(r.Start, CodeUnsupported, "a path cannot have two names", "use one of them")
+		} else if r.Path.Var.Present() {
+			path.Var = r.Path.Var
+		}
 		return
 	}
 	for {
@@ -135,7 +182,10 @@ func (p *parser) elements(path *ast.Path) {
 }
 
 // groupAhead tells whether a path in parentheses starts here.
-func (p *parser) groupAhead() bool { return p.cur.kind == tokLParen && p.ahead(1) == tokLParen }
+func (p *parser) groupAhead() bool {
+	return p.cur.kind == tokLParen &&
+		(p.ahead(1) == tokLParen || p.ahead(2) == tokEq && p.ahead(3) == tokLParen)
+}
 
 // group reads a path in parentheses with its WHERE and how often it repeats.
 func (p *parser) group() *ast.Repeat {
@@ -144,18 +194,20 @@ func (p *parser) group() *ast.Repeat {
 	p.enter()
 	p.expect(tokLParen)
 	at := p.at()
+	if p.ahead(1) == tokEq {
+		r.Path.Var = p.variable()
+		p.advance()
+	}
 	p.elements(&r.Path)
 	r.Path.Span = p.span(at)
-	at = p.at()
-	r.Where = p.where()
+	r.Where, r.Path.Where = both(r.Path.Where, p.where()), nil
 	p.expect(tokRParen)
 	p.leave()
 	p.quantifierOf(&r.Length)
 	r.Span = p.span(start)
 	switch {
-	case !r.Length.Variable && r.Where != nil:
-		p.fail(at, CodeSyntax, "only a repeated path can have its own WHERE",
-			"put the condition after the whole pattern")
+	case r.Length.Variable && r.Path.Var.Present():
+		p.fail(at, CodeSyntax, "a repeated path cannot have a name", "name the whole path")
 	case r.Length.Variable && len(r.Path.Hops) == 0:
 		p.fail(start, CodeSyntax, "a repeated path needs an edge", "write ((a)-->(b)){1,3}")
 	}
@@ -201,13 +253,28 @@ func (p *parser) quantifierOf(l *ast.Length) {
 // hop reads an edge and the vertex that it leads to.
 func (p *parser) hop() ast.Hop {
 	var hop ast.Hop
-	p.edge(&hop.Edge)
+	where, quantified := p.edge(&hop.Edge)
+	switch e := hop.Edge; {
+	case where == nil:
+	case quantified: // the condition is about one repetition
+		hop = ast.Hop{Repeat: &ast.Repeat{Span: e.Span, Where: where, Length: e.Length}}
+		e.Length = ast.Length{}
+		anyVertex := ast.VertexPattern{Span: e.Span}
+		hop.Repeat.Path = ast.Path{Span: e.Span, Start: anyVertex,
+			Hops: []ast.Hop{{Edge: e, To: anyVertex}}}
+	case e.Length.Variable:
+		p.fail(where.Bounds().Start, CodeSyntax, "an edge with *length cannot have its own WHERE",
+			"write -[r WHERE ...]->{1,3}, or all(r IN rs WHERE ...) after the pattern")
+	default:
+		p.inline = both(p.inline, where)
+	}
 	hop.To = p.vertex()
 	return hop
 }
 
 // chain reads vertices joined by edges. In an expression the chain ends where arithmetic begins.
 func (p *parser) chain(path *ast.Path, inExpr bool) {
+	defer p.gather(path)()
 	path.Start = p.vertex()
 	for {
 		if inExpr && !p.edgeAt(p.i) || !inExpr && p.cur.kind != tokMinus && p.cur.kind != tokLt {
@@ -215,7 +282,11 @@ func (p *parser) chain(path *ast.Path, inExpr bool) {
 			p.wants.add(term(tokLt))
 			return
 		}
-		path.Hops = append(path.Hops, p.hop())
+		at := p.at()
+		if path.Hops = append(path.Hops, p.hop()); path.Hops[len(path.Hops)-1].Repeat != nil {
+			p.fail(at, CodeSyntax, "a quantified edge with a WHERE cannot be used here",
+				"use MATCH, SHORTEST 1 or EXISTS { }")
+		}
 	}
 }
 
@@ -226,10 +297,12 @@ func (p *parser) vertex() ast.VertexPattern {
 	if p.variableAhead() {
 		v.Var = p.variable()
 	}
-	if p.accept(tokColon) {
+	if p.accept(tokColon) || p.acceptPhrase("IS") != "" {
 		v.Labels = p.labels()
 	}
 	v.Props = p.props()
+	where := p.inlineWhere()
+	p.inline = both(p.inline, where)
 	p.expect(tokRParen)
 	v.Span = p.span(start)
 	return v
@@ -247,12 +320,14 @@ func (p *parser) props() ast.Expr {
 	return nil
 }
 
-func (p *parser) edge(e *ast.EdgePattern) {
+// edge reads an edge pattern. It returns its WHERE, and whether a quantifier follows the arrow.
+func (p *parser) edge(e *ast.EdgePattern) (where ast.Expr, quantified bool) {
 	start := p.at()
 	in := p.accept(tokLt)
 	p.expect(tokMinus)
 	if p.accept(tokLBracket) {
 		p.edgeDetail(e)
+		where = p.inlineWhere()
 		p.expect(tokRBracket)
 	}
 	p.expect(tokMinus)
@@ -265,10 +340,12 @@ func (p *parser) edge(e *ast.EdgePattern) {
 	}
 	if at := p.at(); !e.Length.Variable {
 		p.quantifierOf(&e.Length)
+		quantified = e.Length.Variable
 	} else if p.cur.kind == tokLBrace || p.cur.kind == tokPlus || p.cur.kind == tokStar {
 		p.fail(at, CodeEdge, "the edge already has a length", "write it in or after the brackets")
 	}
 	e.Span = p.span(start)
+	return where, quantified
 }
 
 // edgeDetail reads what stands in the brackets of an edge.
@@ -276,7 +353,7 @@ func (p *parser) edgeDetail(e *ast.EdgePattern) {
 	if p.variableAhead() {
 		e.Var = p.variable()
 	}
-	if p.accept(tokColon) {
+	if p.accept(tokColon) || p.acceptPhrase("IS") != "" {
 		e.Types = p.labels()
 	}
 	if p.cur.kind == tokStar {
@@ -348,7 +425,9 @@ func (p *parser) patternAt(i int) bool {
 	switch p.kindAt(j) {
 	case tokRParen, tokColon, tokLBrace, tokParam:
 	default:
-		return false
+		if kw := p.keywordAt(j); kw != kwWhere && (kw != kwIs || p.keywordAt(j+1).reserved()) {
+			return false
+		}
 	}
 	end := p.closing(i)
 	return end >= 0 && p.edgeAt(end+1)

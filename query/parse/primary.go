@@ -2,6 +2,7 @@ package parse
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/query/ast"
 )
@@ -41,8 +42,7 @@ func (p *parser) atom() ast.Expr {
 	case tokIdent:
 		return p.word()
 	case tokQuoted:
-		n := p.name()
-		return &ast.Variable{Span: n.Span, Name: n.Text}
+		return p.variableOrProjection()
 	}
 	p.wants.add(termExpr)
 	p.unexpected()
@@ -60,7 +60,7 @@ func (p *parser) number(start int, negative bool) ast.Expr {
 		}
 		return &ast.Int{Span: p.span(start), Value: v}
 	}
-	v, err := strconv.ParseFloat(text, 64)
+	v, err := strconv.ParseFloat(strings.ReplaceAll(text, "_", ""), 64)
 	if err != nil {
 		p.fail(at, CodeFloat, "the number "+clip(text)+" is too large", "")
 	}
@@ -83,6 +83,9 @@ func (p *parser) stringLiteral() ast.Expr {
 func (p *parser) param() ast.Expr {
 	start := p.at()
 	name := p.text[start+1 : p.cur.end]
+	if name == "" {
+		p.fail(start, CodeSyntax, `"$" must be followed by the name of a parameter`, "")
+	}
 	if name[0] == '`' {
 		name = unquoteName(name)
 	}
@@ -167,8 +170,7 @@ func (p *parser) word() ast.Expr {
 	if p.callAhead() {
 		return p.function()
 	}
-	n := p.name()
-	return &ast.Variable{Span: n.Span, Name: n.Text}
+	return p.variableOrProjection()
 }
 
 // callAhead tells whether a dotted name and a parenthesis stand here.
@@ -189,7 +191,7 @@ func (p *parser) function() ast.Expr {
 		p.advance()
 		f.Star = true
 		p.expect(tokRParen)
-	} else {
+	} else if !p.wordArguments(f) {
 		f.Args = p.exprs(tokRParen)
 	}
 	for _, arg := range f.Args {

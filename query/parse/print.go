@@ -95,6 +95,8 @@ func (w *printer) clause(c ast.Clause) {
 		w.call(c)
 	case *ast.CallQuery:
 		w.callQuery(c)
+	case *ast.Finish:
+		w.str("FINISH")
 	case *ast.With:
 		w.str("WITH")
 		w.projection(&c.Projection)
@@ -138,6 +140,9 @@ func (w *printer) as(n ast.Name) {
 }
 
 func (w *printer) call(c *ast.Call) {
+	if c.Optional {
+		w.str("OPTIONAL ")
+	}
 	w.str("CALL ")
 	w.str(c.Procedure.Text)
 	if !c.Implicit {

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,8 @@ func precOf(e ast.Expr) int {
 		return precCompare
 	case *ast.IsNull:
 		return precPredicate
+	case *ast.IsTyped:
+		return precNot // a "<" or "|" after it could be read as a part of the type
 	case *ast.HasLabels:
 		return precLabel
 	case *ast.Pattern:
@@ -74,6 +77,8 @@ func (w *printer) bare(e ast.Expr) {
 		} else {
 			w.str(" IS NULL")
 		}
+	case *ast.IsTyped:
+		w.isTyped(e)
 	case *ast.HasLabels:
 		w.expr(e.Of, precPrimary)
 		w.labels(&e.Labels)
@@ -171,6 +176,14 @@ func (w *printer) compound(e ast.Expr) {
 	switch e := e.(type) {
 	case *ast.Case:
 		w.caseOf(e)
+	case *ast.MapProjection:
+		w.variable(e.Of.Name)
+		at := len(w.out) + 1
+		if w.mapLiteral(e.Map); e.All && len(e.Map.Entries) > 0 {
+			w.out = slices.Insert(w.out, at, []byte(".*, ")...)
+		} else if e.All {
+			w.out = slices.Insert(w.out, at, []byte(".*")...)
+		}
 	case *ast.ListComp:
 		w.listComp(e)
 	case *ast.PatternComp:
@@ -242,6 +255,8 @@ func startsWithIn(e ast.Expr) bool {
 			e = x.First
 		case *ast.IsNull:
 			e = x.X
+		case *ast.IsTyped:
+			e = x.X
 		default:
 			return false
 		}
@@ -277,7 +292,7 @@ func (w *printer) caseOf(c *ast.Case) {
 	w.bound(" ", c.Subject)
 	for _, when := range c.Whens {
 		w.str(" WHEN ")
-		w.expr(when.Cond, precOr)
+		w.alternatives(when.Cond, when.Test)
 		w.str(" THEN ")
 		w.expr(when.Then, precOr)
 	}
@@ -318,4 +333,30 @@ func (w *printer) reduce(r *ast.Reduce) {
 	w.str(" | ")
 	w.expr(r.Yield, precOr)
 	w.str(")")
+}
+
+// alternatives prints what follows WHEN. An Operand prints as nothing.
+func (w *printer) alternatives(cond ast.Expr, test bool) {
+	if or, ok := cond.(*ast.Binary); ok && test && or.Op == ast.Or {
+		w.alternatives(or.Left, true)
+		w.str(",")
+		cond = or.Right
+	}
+	w.expr(cond, precOr)
+}
+
+func (w *printer) isTyped(e *ast.IsTyped) {
+	w.expr(e.X, precPredicate)
+	w.str(" IS ")
+	if e.Not {
+		w.str("NOT ")
+	}
+	switch {
+	case e.Form != "":
+		w.str(e.Form + " NORMALIZED")
+	case len(e.Types) > 1:
+		w.str(":: ANY<" + TypeString(e.Types) + ">")
+	default:
+		w.str(":: " + TypeString(e.Types))
+	}
 }

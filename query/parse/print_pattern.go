@@ -26,7 +26,12 @@ func (w *printer) path(p *ast.Path) {
 		}
 		w.str(" ")
 	}
-	w.vertex(&p.Start)
+	where := p.Where
+	if where != nil && p.Start.End == 0 {
+		w.str("(")
+		defer func() { w.where(p.Where); w.str(")") }()
+	}
+	w.vertex(&p.Start, where)
 	for i := range p.Hops {
 		h := &p.Hops[i]
 		if h.Repeat != nil {
@@ -34,7 +39,7 @@ func (w *printer) path(p *ast.Path) {
 		} else {
 			w.edge(&h.Edge)
 		}
-		w.vertex(&h.To)
+		w.vertex(&h.To, nil)
 	}
 }
 
@@ -56,7 +61,7 @@ func (w *printer) repeat(r *ast.Repeat) {
 }
 
 // vertex prints a vertex; the zero value stands for one that was not written.
-func (w *printer) vertex(v *ast.VertexPattern) {
+func (w *printer) vertex(v *ast.VertexPattern, where ast.Expr) {
 	if v.End == 0 {
 		return
 	}
@@ -67,6 +72,7 @@ func (w *printer) vertex(v *ast.VertexPattern) {
 		}
 		w.labels(&v.Labels)
 		w.props(v.Props, v.Var.Present() || v.Labels.Op != ast.NoLabels)
+		w.where(where)
 	})
 	w.str(")")
 }
@@ -89,6 +95,10 @@ func (w *printer) label(l *ast.Labels, closed bool) {
 	switch l.Op {
 	case ast.LabelIs:
 		w.name(l.Name.Text)
+	case ast.LabelAllOf, ast.LabelAnyOf:
+		w.str(map[ast.LabelOp]string{ast.LabelAllOf: "$(", ast.LabelAnyOf: "$any("}[l.Op])
+		w.inside(func() { w.expr(l.Expr, precOr) })
+		w.str(")")
 	case ast.LabelWild:
 		w.str("%")
 	case ast.LabelNot:

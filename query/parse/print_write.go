@@ -48,6 +48,9 @@ func (w *printer) setItems(word string, items []ast.SetItem) {
 }
 
 func (w *printer) callQuery(c *ast.CallQuery) {
+	if c.Optional {
+		w.str("OPTIONAL ")
+	}
 	w.str("CALL ")
 	if c.Scoped {
 		w.str("(")
@@ -63,4 +66,17 @@ func (w *printer) callQuery(c *ast.CallQuery) {
 	w.str("{ ")
 	w.statement(c.Body)
 	w.str(" }")
+	b := c.Batches
+	if b == nil {
+		return
+	}
+	w.str(" IN TRANSACTIONS")
+	if w.bound(" OF ", b.Rows); b.Rows != nil {
+		w.str(" ROWS")
+	}
+	w.str([...]string{"", " ON ERROR CONTINUE", " ON ERROR BREAK"}[b.OnError])
+	if b.Status.Present() {
+		w.str(" REPORT STATUS")
+		w.as(b.Status)
+	}
 }

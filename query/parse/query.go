@@ -18,6 +18,7 @@ const (
 // query reads a whole query up to the end of the text.
 func (p *parser) query() *ast.Statement {
 	start, mode := p.at(), ast.Run
+	p.options()
 	switch p.cur.kw {
 	case kwExplain:
 		mode = ast.Explain
@@ -27,6 +28,7 @@ func (p *parser) query() *ast.Statement {
 	if mode != ast.Run {
 		p.advance()
 	}
+	p.options()
 	asOf := p.asOf()
 	var s *ast.Statement
 	if p.cur.kw == kwShow || p.cur.kw == kwKill {
@@ -63,25 +65,6 @@ func (p *parser) asOf() ast.Expr {
 	return nil
 }
 
-// admin reads SHOW QUERIES and KILL QUERY, which are calls of procedures by another name.
-func (p *parser) admin() *ast.Statement {
-	start := p.at()
-	c := &ast.Call{}
-	if p.acceptWord(kwShow) {
-		p.expectWord(kwQueries)
-		c.Procedure = ast.Name{Span: p.span(start), Text: "dbms.listQueries"}
-		p.yield(c)
-	} else {
-		p.advance()
-		p.expectWord(kwQuery)
-		c.Procedure = ast.Name{Span: p.span(start), Text: "dbms.killQuery"}
-		c.Args = []ast.Expr{p.expr()}
-	}
-	c.Span = p.span(start)
-	part := ast.Part{Span: c.Span, Clauses: []ast.Clause{c}}
-	return &ast.Statement{Span: c.Span, Parts: []ast.Part{part}, Text: p.text}
-}
-
 // statement reads parts joined by UNION.
 func (p *parser) statement(in body) *ast.Statement {
 	s := &ast.Statement{Text: p.text}
@@ -90,7 +73,7 @@ func (p *parser) statement(in body) *ast.Statement {
 	for p.cur.kw == kwUnion {
 		at := p.at()
 		p.advance()
-		all := p.acceptWord(kwAll)
+		all := !p.acceptWord(kwDistinct) && p.acceptWord(kwAll)
 		if len(s.Parts) > 1 && all != s.UnionAll {
 			p.fail(at, CodeComposition, "UNION and UNION ALL cannot be mixed in one query", "")
 		}
@@ -114,7 +97,7 @@ func (p *parser) part(in body) ast.Part {
 		}
 		part.Clauses = append(part.Clauses, c)
 		switch c.(type) {
-		case *ast.Return:
+		case *ast.Return, *ast.Finish:
 			p.afterReturn()
 			part.Span = p.span(start)
 			return part
@@ -122,6 +105,10 @@ func (p *parser) part(in body) ast.Part {
 			written = ""
 		case *ast.Create, *ast.Merge, *ast.Set, *ast.Remove, *ast.Delete:
 			written = p.upper(first)
+		case *ast.CallQuery:
+			if first.kw == kwForeach {
+				written = p.upper(first)
+			}
 		default:
 			if written != "" {
 				p.fail(int(first.start), CodeComposition, p.upper(first)+" cannot follow "+written,
@@ -186,7 +173,7 @@ func Returns(s *ast.Statement) bool {
 // clauseAhead tells whether the current word starts a clause.
 func (p *parser) clauseAhead() bool {
 	switch p.cur.kw {
-	case kwLoad, kwUse, kwForeach:
+	case kwLoad, kwUse, kwFinish:
 		return true
 	}
 	return clauseWord(p.cur.kw)
@@ -196,7 +183,14 @@ func (p *parser) clauseAhead() bool {
 func (p *parser) clause(in body) ast.Clause {
 	switch p.cur.kw {
 	case kwMatch, kwOptional:
+		if p.cur.kw == kwOptional && p.keywordAt(p.i+1) == kwCall {
+			return p.call(in)
+		}
 		return p.match()
+	case kwFinish:
+		start := p.at()
+		p.advance()
+		return &ast.Finish{Span: p.span(start)}
 	case kwUnwind:
 		return p.unwind()
 	case kwCall:
@@ -207,8 +201,9 @@ func (p *parser) clause(in body) ast.Clause {
 		return p.ret()
 	case kwLoad, kwUse:
 		p.fail(p.at(), CodeUnsupported, p.upper(p.cur)+" is not supported", "")
-	case kwForeach:
-		p.fail(p.at(), CodeUnsupported, "FOREACH is not supported", "use UNWIND, or CALL { }")
+	}
+	if p.orderAhead() {
+		return p.bareOrder()
 	}
 	if !p.cur.kw.write() {
 		return nil

@@ -133,9 +133,11 @@ const (
 	kwShortestK
 	kwGroups
 	kwShow
-	kwQueries
 	kwKill
 	kwQuery
+	kwInsert
+	kwNoDetach
+	kwFinish
 	keywordCount
 )
 
@@ -154,8 +156,9 @@ var keywordNames = [keywordCount]string{
 	kwAllShortest: "ALLSHORTESTPATHS", kwCall: "CALL", kwYield: "YIELD", kwAsc: "ASC",
 	kwAscending: "ASCENDING", kwDesc: "DESC", kwDescending: "DESCENDING",
 	kwExplain: "EXPLAIN", kwProfile: "PROFILE", kwOn: "ON", kwOf: "OF",
-	kwShortestK: "SHORTEST", kwGroups: "GROUPS", kwShow: "SHOW", kwQueries: "QUERIES",
-	kwKill: "KILL", kwQuery: "QUERY",
+	kwShortestK: "SHORTEST", kwGroups: "GROUPS", kwShow: "SHOW",
+	kwKill: "KILL", kwQuery: "QUERY", kwInsert: "INSERT", kwNoDetach: "NODETACH",
+	kwFinish: "FINISH",
 }
 
 // keywordsByName is keywordNames turned round; it is never written after it was made.
@@ -197,7 +200,7 @@ func (k keyword) reserved() bool { return k != notKeyword && k < kwLastReserved 
 // write tells whether the keyword starts a clause that changes the graph.
 func (k keyword) write() bool {
 	switch k {
-	case kwCreate, kwMerge, kwDelete, kwDetach, kwSet, kwRemove:
+	case kwCreate, kwMerge, kwDelete, kwDetach, kwSet, kwRemove, kwForeach, kwInsert, kwNoDetach:
 		return true
 	}
 	return false

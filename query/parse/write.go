@@ -6,7 +6,9 @@ import "github.com/codegraphdb/codegraph/query/ast"
 func (p *parser) write() ast.Clause {
 	start := p.at()
 	switch p.cur.kw {
-	case kwCreate:
+	case kwForeach:
+		return p.foreach()
+	case kwCreate, kwInsert:
 		p.advance()
 		paths := p.paths()
 		return &ast.Create{Span: p.span(start), Paths: paths}
@@ -72,8 +74,11 @@ func (p *parser) assign(item *ast.SetItem) {
 func (p *parser) target() ast.Expr {
 	start := p.at()
 	e := p.postfix(start, p.primary())
+	if p.cur.kw == kwIs {
+		e = p.is(start, e)
+	}
 	switch e := e.(type) {
-	case *ast.Property, *ast.HasLabels:
+	case *ast.Property, *ast.HasLabels, *ast.Index:
 		return e
 	case *ast.Variable:
 		if e.Start == start { // parentheses around a variable are for properties only
@@ -106,7 +111,7 @@ func (p *parser) remove() *ast.Remove {
 
 func (p *parser) delete() *ast.Delete {
 	start := p.at()
-	d := &ast.Delete{Detach: p.acceptWord(kwDetach)}
+	d := &ast.Delete{Detach: !p.acceptWord(kwNoDetach) && p.acceptWord(kwDetach)}
 	p.expectWord(kwDelete)
 	for {
 		d.Items = append(d.Items, p.expr())

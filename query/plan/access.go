@@ -13,28 +13,14 @@ type access struct {
 	repo *cond
 }
 
-// indexed tells whether the indexes have all vertices that v may match. A vertex that edges only
-// lead to may be an external symbol, which is in no index.
-func (v *patVertex) indexed() bool {
-	if v.labels != nil && !v.labels.Find.All {
-		return !v.labels.pointed()
-	}
-	for _, h := range v.hops {
-		if h.min > 0 && (h.left == v && h.dir == ast.Out || h.right == v && h.dir == ast.In) {
-			return true
-		}
-	}
-	return len(v.hops) == 0
-}
-
 // access returns the cheapest way to find v.
 func (m *matchPlan) access(v *patVertex) access {
 	best := v.labelAccess()
-	if m.known != nil && v.indexed() {
+	if m.known != nil {
 		best.cost = int(m.known.vertices(v.labels))
 	}
 	if m.options.Plain {
-		best.op = &LabelScan{To: v.slot, Pointed: !v.indexed()}
+		best.op = &LabelScan{To: v.slot}
 		return best
 	}
 	for _, c := range m.conds {
@@ -43,6 +29,11 @@ func (m *matchPlan) access(v *patVertex) access {
 		}
 		if a, ok := m.condAccess(v, c); ok && a.cost < best.cost {
 			best = a
+		}
+	}
+	if scan, ok := best.op.(*LabelScan); ok {
+		if scan.Join = m.joinKeys(v); len(scan.Join) > 0 {
+			best.cost = min(best.cost, costName)
 		}
 	}
 	repo := m.repoCond(v)
@@ -56,9 +47,7 @@ func (m *matchPlan) access(v *patVertex) access {
 	}
 	switch op := best.op.(type) {
 	case *LabelScan:
-		if !op.Pointed {
-			op.Repo, best.repo = other, repo
-		}
+		op.Repo, best.repo = other, repo
 	case *IndexScan:
 		op.Repo, best.repo = other, repo
 	}
@@ -67,14 +56,30 @@ func (m *matchPlan) access(v *patVertex) access {
 
 // labelAccess finds v by its labels.
 func (v *patVertex) labelAccess() access {
-	op := &LabelScan{To: v.slot, Labels: v.labels, Pointed: !v.indexed()}
-	switch {
-	case op.Pointed:
-		return access{op: op, cost: costPointed}
-	case v.labels == nil:
+	op := &LabelScan{To: v.slot, Labels: v.labels}
+	if v.labels == nil {
 		return access{op: op, cost: costAll}
 	}
 	return access{op: op, cost: v.labels.Find.cost}
+}
+
+// joinKeys returns the conditions that equate something of v alone with something of the rows.
+func (m *matchPlan) joinKeys(v *patVertex) (keys []JoinKey) {
+	for _, c := range m.conds {
+		e, ok := c.expr.(*Binary)
+		if c.used || len(c.pending) > 0 || !ok || e.Op != ast.Eq {
+			continue
+		}
+		for _, k := range []JoinKey{{e.L, e.R}, {e.R, e.L}} {
+			own, other := slotSet{}, slotSet{}
+			own.uses(k.Own)
+			other.uses(k.Row)
+			if len(own) == 1 && own[v.slot.N] && len(other) > 0 && other.within(m.bound) {
+				keys = append(keys, k)
+			}
+		}
+	}
+	return keys
 }
 
 // kindCost is about how many vertices of a kind there are among a million.
@@ -161,7 +166,7 @@ func (m *matchPlan) condAccess(v *patVertex, c *cond) (access, bool) {
 			a.cond = c
 		}
 		return a, ok
-	} else if key != "name" || !v.indexed() {
+	} else if key != "name" {
 		return access{}, false
 	}
 	scan := &IndexScan{To: v.slot, Index: graph.IndexName, By: right, Labels: v.labels}
@@ -174,7 +179,7 @@ func (m *matchPlan) condAccess(v *patVertex, c *cond) (access, bool) {
 }
 
 // equalAccess is for a property that is equal to something, or in a list. But for the name, the
-// indexes have what ingest gave, not what Cypher did.
+// indexes have what ingest gave: a label of Cypher's own is the shorter way to the rest.
 func (v *patVertex) equalAccess(key string, by Expr, many bool) (access, bool) {
 	if key == "key" && !v.labels.free() {
 		return access{op: &Seek{To: v.slot, Key: true, By: by, Many: many, Labels: v.labels},
@@ -182,7 +187,7 @@ func (v *patVertex) equalAccess(key string, by Expr, many bool) (access, bool) {
 	}
 	scan := &IndexScan{To: v.slot, Index: graph.IndexName, By: by, Many: many, Labels: v.labels}
 	switch {
-	case !v.indexed():
+
 	case key == "name":
 		return access{op: scan, cost: costName}, true
 	case v.labels.free():

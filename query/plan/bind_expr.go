@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/query/ast"
@@ -79,6 +80,14 @@ func (b *binder) compound(e ast.Expr) Expr {
 		q := &Quantifier{Kind: e.Kind, Slot: b.element(e.Var, e.List), List: list}
 		b.within(q.Slot, e.Var.Text, func() { q.Where = b.inner(e.Where) })
 		return q
+	case *ast.Operand:
+		return b.operand
+	case *ast.IsTyped:
+		test := *e
+		test.X = &ast.Operand{}
+		return &Call{value.TypeTest(e, strings.TrimSpace(parse.ExprString(&test))), []Expr{b.expr(e.X)}}
+	case *ast.MapProjection:
+		return b.mapProjection(e)
 	case *ast.Reduce:
 		r := &Reduce{Init: b.expr(e.Init), List: b.expr(e.List)}
 		r.Acc, r.Slot = b.slot(e.Acc.Text, Any), b.element(e.Var, e.List)
@@ -171,11 +180,30 @@ func (b *binder) element(name ast.Name, list ast.Expr) *Slot {
 
 func (b *binder) hasLabels(e *ast.HasLabels) Expr {
 	of := b.expr(e.Of)
+	if e.Labels.Dynamic() {
+		return b.labelTest(of, &e.Labels)
+	}
 	if exprKind(of) == EdgeVar {
 		b.types(&e.Labels) // notes names in doubt
 		return &HasLabels{of, newLabels(nil, &e.Labels, b.text[e.Labels.Start:e.Labels.End])}
 	}
 	return &HasLabels{of, b.labels(nil, &e.Labels)}
+}
+
+// labelTest binds a condition with dynamic labels or types.
+func (b *binder) labelTest(of Expr, l *ast.Labels) Expr {
+	test := &Call{value.LabelTest(l), []Expr{of}}
+	l.Exprs(func(e ast.Expr) { test.Args = append(test.Args, b.expr(e)) })
+	return test
+}
+
+func (b *binder) mapProjection(e *ast.MapProjection) Expr {
+	of := b.expr(e.Of)
+	out := &Call{value.MapProjection, []Expr{of, b.expr(e.Map)}}
+	if e.All {
+		out.Args = append(out.Args, &Call{value.FindFunction("properties"), []Expr{of}})
+	}
+	return out
 }
 
 // chain turns a < b <= c into a < b AND b <= c.
@@ -195,8 +223,18 @@ func (b *binder) chain(e *ast.Chain) Expr {
 
 func (b *binder) caseOf(e *ast.Case) Expr {
 	c := &Case{Subject: b.optional(e.Subject)}
+	if slices.ContainsFunc(e.Whens, func(w ast.When) bool { return w.Test }) {
+		c.Operand = b.hidden("case", Any)
+	}
+	outer := b.operand
+	defer func() { b.operand = outer }()
 	for _, w := range e.Whens {
-		c.When = append(c.When, b.expr(w.Cond))
+		b.operand = c.Operand
+		cond := b.expr(w.Cond)
+		if c.Operand != nil && !w.Test {
+			cond = &Binary{ast.Eq, c.Operand, cond}
+		}
+		c.When = append(c.When, cond)
 		c.Then = append(c.Then, b.expr(w.Then))
 	}
 	c.Else = b.optional(e.Else)
@@ -210,6 +248,9 @@ func (b *binder) call(e *ast.Func) Expr {
 	f := value.FindFunction(e.Name.Text)
 	if f == nil {
 		b.fail(e.Name.Span, parse.CodeUnsupported, "", "function %s is not supported yet", e.Name.Text)
+	}
+	if f.Name == "id" {
+		b.warn(e.Name, "id() returns a string here, not an integer", "use elementId()")
 	}
 	if f.Name == "exists" {
 		if p, ok := e.Args[0].(*ast.Pattern); ok {

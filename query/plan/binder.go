@@ -60,6 +60,12 @@ type shared struct {
 	writes  bool // a clause since this was reset changes the graph
 	doubts  []Doubt
 	known   *estimator // has followed the patterns so far; nil without statistics
+
+	lookups  []*Slot       // each use of a variable, in the order of binding
+	spared   map[*Slot]int // uses of a variable that need less than its whole value
+	measured []*Slot       // paths of which the least length is read
+
+	deferred []func(unread func(*Slot) bool) // see settle
 }
 
 // binder plans a part of a query, or a subquery in it: all subqueries of a part work on the same
@@ -67,9 +73,11 @@ type shared struct {
 type binder struct {
 	*shared
 	scope   *scope
-	row     *Slot // numbers the rows around a subquery; nil outside of one
-	pending []Op  // steps that the expression being bound needs before it
-	unique  bool  // equal rows up to the next projection count once
+	kept    *scope // variables around a subquery, which no projection in it drops
+	operand *Slot  // the subject of the CASE whose conditions are being bound
+	row     *Slot  // numbers the rows around a subquery; nil outside of one
+	pending []Op   // steps that the expression being bound needs before it
+	unique  bool   // equal rows up to the next projection count once
 
 	agg     *grouping        // where an aggregate may stand
 	repeats map[string]*Slot // expressions that stand for a column, by their text
@@ -102,6 +110,7 @@ func (b *binder) lookup(at ast.Span, name string) *Slot {
 			"variable %s cannot be used here yet", name)
 	}
 	b.touched = b.touched || b.local[slot.N]
+	b.lookups = append(b.lookups, slot)
 	return slot
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/parse"
-	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // Options say what is known beside the text, and how to plan.
@@ -37,8 +36,9 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 		}
 	}()
 	q = &Query{Columns: info.Columns, Distinct: len(stmt.Parts) > 1 && !stmt.UnionAll,
-		Explain: stmt.Mode == ast.Explain, Profile: stmt.Mode == ast.Profile, Writes: info.Writes}
-	s := &shared{text: stmt.Text, options: &o}
+		Explain: stmt.Mode == ast.Explain, Profile: stmt.Mode == ast.Profile, Writes: info.Writes,
+		Batches: info.Batches}
+	s := &shared{text: stmt.Text, options: &o, spared: map[*Slot]int{}}
 	if o.Statistics != nil && !o.Plain {
 		s.known = newEstimator(o.Statistics)
 	}
@@ -52,7 +52,10 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 	for i := range stmt.Parts {
 		s.width = 0
 		b := &binder{shared: s, scope: newScope()}
+		b.unique = q.Distinct && !q.Writes
 		ops, columns := b.part(&stmt.Parts[i])
+		b.settle(slotsOf(columns))
+		ops = shareReach(prune(ops))
 		if !q.Writes { // it searches when all rows have come, and would see what they change
 			ops = countReached(ops)
 		}
@@ -81,8 +84,9 @@ type column struct {
 // part plans the clauses of one part and returns its columns: those of RETURN, or of a procedure
 // that is called alone.
 func (b *binder) part(p *ast.Part) (ops []Op, columns []column) {
+	atEnd := b.unique
 	for i, c := range p.Clauses {
-		b.unique = i+1 < len(p.Clauses) && duplicatesDoNotCount(p.Clauses[i+1:])
+		b.unique = duplicatesDoNotCount(p.Clauses[i+1:], atEnd)
 		switch c := c.(type) {
 		case *ast.Match:
 			ops = append(ops, b.matchClause(c)...)
@@ -95,12 +99,16 @@ func (b *binder) part(p *ast.Part) (ops []Op, columns []column) {
 			ops, columns = append(ops, pr.ops...), pr.columns
 		case *ast.Call:
 			steps, slots := b.procedure(c)
+			if c.Optional {
+				steps = b.orNulls(steps, slots)
+			}
 			ops = append(ops, steps...)
 			if len(p.Clauses) == 1 {
 				columns = slots
 			}
 		case *ast.CallQuery:
 			ops = b.callQuery(ops, c)
+		case *ast.Finish:
 		default:
 			ops = b.write(ops, c)
 		}
@@ -111,38 +119,51 @@ func (b *binder) part(p *ast.Part) (ops []Op, columns []column) {
 	return ops, columns
 }
 
-// duplicatesDoNotCount tells whether the next projection gives the same for equal rows as for one.
-func duplicatesDoNotCount(clauses []ast.Clause) bool {
-	switch c := clauses[0].(type) {
-	case *ast.With:
-		return dedups(&c.Projection)
-	case *ast.Return:
-		return dedups(&c.Projection)
-	case *ast.Match, *ast.Unwind:
-		return len(clauses) > 1 && duplicatesDoNotCount(clauses[1:])
+// duplicatesDoNotCount tells whether clauses give the same for equal rows as for one; atEnd is the
+// answer for the rows that they end with.
+func duplicatesDoNotCount(clauses []ast.Clause, atEnd bool) bool {
+	for _, c := range clauses {
+		var p *ast.Projection
+		switch c := c.(type) {
+		case *ast.With:
+			p = &c.Projection
+		case *ast.Return:
+			p = &c.Projection
+		case *ast.Match, *ast.Unwind:
+			continue
+		default:
+			return false
+		}
+		if decided, ok := dedups(p); decided {
+			return ok
+		}
 	}
-	return false
+	return atEnd
 }
 
-func dedups(p *ast.Projection) bool {
+// dedups tells whether a projection gives the same for equal rows as for one. It is not decided for
+// one that passes each row on.
+func dedups(p *ast.Projection) (decided, ok bool) {
 	grouped, safe := false, true
-	for _, item := range p.Items {
-		ast.Walk(item.Expr, func(e ast.Expr) bool {
-			f, ok := e.(*ast.Func)
-			if !ok {
-				return true
-			}
-			if known := value.FindAggregate(f.Name.Text); known != nil {
-				grouped = true
-				safe = safe && (f.Distinct || known.Name == "min" || known.Name == "max")
-			}
+	visit := func(e ast.Expr) bool {
+		f, ok := e.(*ast.Func)
+		if !ok {
 			return true
-		})
+		}
+		if known, ok := check.FindFunction(f.Name.Text); ok {
+			grouped = grouped || known.Aggregate
+			safe = safe && !known.Random &&
+				(!known.Aggregate || f.Distinct || known.Name == "min" || known.Name == "max")
+		}
+		return true
 	}
-	if grouped {
-		return safe
+	for _, item := range p.Items {
+		ast.Walk(item.Expr, visit)
 	}
-	return p.Distinct
+	if grouped || p.Distinct || !safe {
+		return true, safe
+	}
+	return p.Skip != nil || p.Limit != nil, false
 }
 
 func (b *binder) matchClause(c *ast.Match) []Op {

@@ -13,7 +13,7 @@ func countOnly(ops []Op) []Op {
 	}
 	scan, ok := ops[0].(*LabelScan)
 	agg, ok2 := ops[1].(*Aggregate)
-	if !ok || !ok2 || scan.Pointed || len(agg.Keys) > 0 || len(agg.Aggs) != 1 || agg.Row != nil {
+	if !ok || !ok2 || len(agg.Keys) > 0 || len(agg.Aggs) != 1 || agg.Row != nil {
 		return ops
 	}
 	if l := scan.Labels; l != nil && !l.counted() {
@@ -32,7 +32,7 @@ func countOnly(ops []Op) []Op {
 func countReached(ops []Op) []Op {
 	for i, op := range ops {
 		reach, ok := op.(*Expand)
-		if !ok || !reach.Reach || reach.Into {
+		if !ok || !reach.Reach || reach.Into || reach.Edge != nil {
 			continue
 		}
 		count, rest := &CountReach{Reach: reach}, ops[i+1:]

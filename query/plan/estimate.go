@@ -66,8 +66,9 @@ func (e *estimator) step(op Op, rows float64) float64 {
 		return rows * min(found, e.vertices(op.Labels))
 	case *LabelScan:
 		e.labels[op.To.N] = op.Labels
-		if op.Pointed { // the edges of all vertices are read
-			e.work = float64(e.work + rows*float64(e.stats.Edges(0, 0, true, false)))
+		if len(op.Join) > 0 {
+			e.work, e.found = float64(e.work+e.vertices(op.Labels)), op.Join[0].Row
+			return rows * min(costName, e.vertices(op.Labels))
 		}
 		return rows * e.vertices(op.Labels)
 	case *Exchange:

@@ -52,7 +52,7 @@ func (c *cut) scans(op Op) bool {
 	switch op := op.(type) {
 	case *LabelScan:
 		c.home[op.To.N], c.bound = true, []*Slot{op.To}
-		return !op.Pointed && c.computes(op.Repo)
+		return c.computes(op.Repo)
 	case *IndexScan:
 		c.home[op.To.N], c.bound = true, []*Slot{op.To}
 		return op.Match != graph.MatchExact && c.computes(op.Repo, op.By)

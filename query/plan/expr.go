@@ -87,6 +87,7 @@ type Case struct {
 	Subject    Expr
 	When, Then []Expr
 	Else       Expr
+	Operand    *Slot // if not nil it takes the Subject, and When are conditions
 }
 
 // ListComp is [slot IN list WHERE where | yield]; Where and Yield may be nil.
@@ -212,6 +213,10 @@ func (s slotSet) uses(e Expr) {
 		delete(s, e.Slot.N)
 	case *Quantifier:
 		delete(s, e.Slot.N)
+	case *Case:
+		if e.Operand != nil {
+			delete(s, e.Operand.N)
+		}
 	case *Reduce:
 		delete(s, e.Slot.N)
 		delete(s, e.Acc.N)

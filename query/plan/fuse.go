@@ -28,7 +28,7 @@ func markBare(ops []Op, out []*Slot) {
 	for i := 0; i+1 < len(ops); i++ {
 		s, ok := ops[i].(*Shortest)
 		path, ok2 := ops[i+1].(*MakePath)
-		if !ok || !ok2 || len(path.Edges) != 1 || path.Edges[0] != s.Edges {
+		if !ok || !ok2 || s.Accept != nil || len(path.Edges) != 1 || path.Edges[0] != s.Edges {
 			continue
 		}
 		read := readBy(ops[i+2:], out)

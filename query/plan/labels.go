@@ -107,8 +107,8 @@ func (l *Labels) String() string {
 	return l.text
 }
 
-// pointed tells whether vertices that no index has may meet the condition.
-func (l *Labels) pointed() bool { return l != nil && !l.Find.All && l.Find.Kinds&pointedKinds != 0 }
+// External reports whether external vertices may meet the condition without a label by Cypher.
+func (l *Labels) External() bool { return l == nil || l.Kinds&pointedKinds != 0 }
 
 // free tells whether only vertices with a label by Cypher meet the condition.
 func (l *Labels) free() bool { return l != nil && !l.Find.All && l.Find.Kinds == 0 }
@@ -221,6 +221,7 @@ const (
 	DoubtLabel DoubtKind = iota
 	DoubtType
 	DoubtProperty
+	DoubtUsage // no name, but a use of the language that is always warned of
 )
 
 // Doubt is a name that the schema does not have. Cypher may have made it up; if the graph does not
@@ -244,6 +245,14 @@ func (b *binder) doubt(kind DoubtKind, n ast.Name, what string, known []string) 
 	const code parse.Code = "UnknownName"
 	b.shared.doubts = append(b.shared.doubts, Doubt{kind, n.Text,
 		parse.ErrorAt(b.shared.text, n.Span, code, what+" "+n.Text, hint)})
+}
+
+// warn notes a use of the language that differs from what other databases do, once.
+func (b *binder) warn(n ast.Name, message, hint string) {
+	if !slices.ContainsFunc(b.doubts, func(d Doubt) bool { return d.Error.Message == message }) {
+		b.doubts = append(b.doubts, Doubt{DoubtUsage, n.Text,
+			parse.ErrorAt(b.text, n.Span, parse.CodeUnsupported, message, hint)})
+	}
 }
 
 // labels returns the condition on the labels of a vertex, together with one from before.

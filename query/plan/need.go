@@ -58,7 +58,7 @@ func (n *Need) expr(e Expr) {
 			n.Doc = true
 			n.all(e.Args[0])
 			n.places(e.Args[0])
-		case "labels":
+		case "labels", "hasLabels":
 			n.all(e.Args[0])
 		}
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/value"
 )
@@ -15,6 +16,7 @@ type Query struct {
 	Explain  bool
 	Profile  bool
 	Writes   bool    // it changes the graph
+	Batches  bool    // in several transactions
 	Calls    bool    // edges of type CALLS are followed
 	Doubts   []Doubt // names that the schema does not have
 
@@ -59,13 +61,17 @@ type IndexScan struct {
 	Repo      Expr // name of a repository; nil means any
 }
 
-// LabelScan finds vertices by their labels.
+// LabelScan finds vertices by their labels. With Join it is a hash join: the vertices are read
+// once, and a row gets those whose keys may equal its own. A Filter after it decides.
 type LabelScan struct {
-	To      *Slot
-	Labels  *Labels
-	Repo    Expr
-	Pointed bool // also vertices that are only pointed at: the edges of all vertices are read
+	To     *Slot
+	Labels *Labels
+	Repo   Expr
+	Join   []JoinKey
 }
+
+// JoinKey is an equality between something of the scanned vertex and something of the row.
+type JoinKey struct{ Own, Row Expr }
 
 // CountScan counts what LabelScan would find.
 type CountScan struct {
@@ -91,10 +97,20 @@ type Expand struct {
 	Unique   []*Slot // edges of the same MATCH, or lists of them: must be others
 	Variable bool
 	Min, Max int
-	Reach    bool // each end once: trails are not enumerated
+	Reach    bool   // each end once, with a shortest path to it as Edge: trails are not enumerated
+	Shared   bool   // of Reach: an end that one row has led to is not needed for another
+	Until    []Expr // of Reach, if not nil: one row is wanted for each that leads to such an end
+	Each     []HopFilter
 	Reverse  bool // the pattern reads from To to From: turn the list of edges round
 	// For, if there are any, take properties of To, which is all that is read of it.
 	For []Assign
+}
+
+// HopFilter is a condition on each edge of a path. The slots, of which any may be nil, take the
+// edge and its ends in the order of the pattern.
+type HopFilter struct {
+	Left, Edge, Right *Slot
+	Cond              Expr
 }
 
 // CountReach gives one row: how many different vertices Reach leads to from all rows together.
@@ -126,6 +142,8 @@ type Shortest struct {
 	Count    int
 	Groups   bool
 	Bare     bool // nothing is asked of the edges but their ends
+	Each     []HopFilter
+	Accept   *Body // if not nil, only paths for which it gives a row count
 }
 
 // Gather makes a list of the values that a variable has in the repetitions of a path.
@@ -161,6 +179,8 @@ type MakePath struct {
 	To    *Slot
 	Start *Slot
 	Edges []*Slot
+
+	unused bool // nobody reads it
 }
 
 // Assign computes a value.
@@ -279,6 +299,14 @@ type CallQuery struct {
 	Writes bool // it changes the graph, and runs for one row after the other
 }
 
+// Transactions runs steps for so many rows at a time, each time in a transaction of its own.
+type Transactions struct {
+	Ops     []Op
+	Rows    Expr
+	OnError ast.OnError
+	Status  *Slot // nil if nobody asks
+}
+
 // Procedure calls a procedure for each row and goes on with a row for each that it yields.
 type Procedure struct {
 	Signature *check.Procedure
@@ -292,27 +320,28 @@ type ProcedureColumn struct {
 	To     *Slot
 }
 
-func (*Exchange) step()   {}
-func (*Seek) step()       {}
-func (*IndexScan) step()  {}
-func (*LabelScan) step()  {}
-func (*CountScan) step()  {}
-func (*CountReach) step() {}
-func (*Expand) step()     {}
-func (*Ends) step()       {}
-func (*Shortest) step()   {}
-func (*Repeat) step()     {}
-func (*Choose) step()     {}
-func (*Filter) step()     {}
-func (*MakePath) step()   {}
-func (*Project) step()    {}
-func (*Aggregate) step()  {}
-func (*Distinct) step()   {}
-func (*Sort) step()       {}
-func (*Skip) step()       {}
-func (*Limit) step()      {}
-func (*Unwind) step()     {}
-func (*Optional) step()   {}
-func (*Collect) step()    {}
-func (*CallQuery) step()  {}
-func (*Procedure) step()  {}
+func (*Exchange) step()     {}
+func (*Seek) step()         {}
+func (*IndexScan) step()    {}
+func (*LabelScan) step()    {}
+func (*CountScan) step()    {}
+func (*CountReach) step()   {}
+func (*Expand) step()       {}
+func (*Ends) step()         {}
+func (*Shortest) step()     {}
+func (*Repeat) step()       {}
+func (*Choose) step()       {}
+func (*Filter) step()       {}
+func (*MakePath) step()     {}
+func (*Project) step()      {}
+func (*Aggregate) step()    {}
+func (*Distinct) step()     {}
+func (*Sort) step()         {}
+func (*Skip) step()         {}
+func (*Limit) step()        {}
+func (*Unwind) step()       {}
+func (*Optional) step()     {}
+func (*Collect) step()      {}
+func (*CallQuery) step()    {}
+func (*Procedure) step()    {}
+func (*Transactions) step() {}

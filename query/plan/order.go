@@ -18,9 +18,9 @@ const (
 	costLabel     = 2_000 // of the vertices that Cypher gave a label
 	costSubstring = 5_000
 	costAll       = 1_000_000
-	costPointed   = 100_000_000
-	costHop       = 5
-	costTrail     = 1_000
+
+	costHop   = 5
+	costTrail = 1_000
 )
 
 // pointedKinds are the kinds of vertices that no index has.
@@ -31,6 +31,7 @@ var pointedKinds = graph.NewKindSet(graph.ExternalSymbol, graph.UnresolvedRef)
 func (m *matchPlan) run() {
 	m.addTypes()
 	m.needUnique()
+	m.moveIntoHops()
 	for _, v := range m.vertices {
 		if v.bound && (len(v.hops) == 0 || v.labels != nil && v.slot.Kind != VertexVar) {
 			m.addCond(&IsVertex{v.slot}, nil)
@@ -46,6 +47,7 @@ func (m *matchPlan) run() {
 	}
 	for _, p := range m.paths {
 		m.ops = append(m.ops, p)
+		m.dropIfUnread(p)
 		m.bound[p.To.N] = true
 	}
 	m.bound[lastOfAll] = true
@@ -179,7 +181,7 @@ func (m *matchPlan) cheapestHop() *patHop {
 		l, r := m.has(h.left), m.has(h.right)
 		switch {
 		case h.done, h.old == nil && !l && !r, h.search != ast.AllPaths && !(l && r),
-			h.repeat != nil && !l:
+			h.repeat != nil && !l, !h.acceptNeeds.within(m.bound):
 			continue
 		}
 		cost := float64(hopCost(h, l && r))
@@ -256,20 +258,24 @@ func (m *matchPlan) follow(h *patHop) {
 		m.ops = append(m.ops, m.ends(h, unique))
 		m.arrive(from)
 	case h.search != ast.AllPaths:
-		m.ops = append(m.ops, &Shortest{From: from.slot, To: to.slot, Edges: h.edge, Out: out, In: in,
-			Types: h.types, Min: h.min, Max: h.max, Count: max(h.count, 1), Groups: inGroups(h.search)})
+		m.ops = append(m.ops, m.shortest(h, out, in))
 	case h.repeat != nil:
 		m.followRepeat(h, unique)
 	default:
 		op := &Expand{From: from.slot, To: to.slot, Edge: h.edge, Into: m.has(to), Out: out, In: in,
 			Types: h.types, Unique: unique, Variable: h.variable, Min: h.min, Max: h.max,
-			Reverse: reverse}
-		op.Reach = h.variable && m.unique && alone && h.edge == nil && h.min <= 1 && out != in &&
-			!m.options.Plain
+			Reverse: reverse, Each: h.each}
+		if h.variable && m.unique && alone && h.min <= 1 && !m.options.Plain {
+			m.reachIfUnread(op, h)
+		}
 		m.ops = append(m.ops, op)
 	}
 	if h.edge != nil {
 		m.bound[h.edge.N] = true
+	}
+	m.ops = append(m.ops, m.listOps(h)...)
+	for _, a := range h.lists {
+		m.bound[a.To.N] = true
 	}
 	m.arrive(to)
 }

@@ -33,6 +33,13 @@ type patHop struct {
 	count       int     // of the search
 	repeat      *Repeat // a repeated path; nil for an edge
 	done        bool
+
+	each        []HopFilter
+	lists       []Assign  // the vertices of a repeated path that is planned as one edge
+	listsOf     *MakePath // what they are taken from
+	path        *MakePath // the named path that consists of this hop alone
+	accept      []Op      // see Shortest.Accept
+	acceptNeeds slotSet
 }
 
 // cond is a condition of WHERE or of the pattern itself.
@@ -41,6 +48,8 @@ type cond struct {
 	pending []Op // steps before it
 	needs   slotSet
 	used    bool
+	reads   []*Slot // the variables that it names, also in subqueries
+	inner   bool    // written inside the pattern, so it holds before a search chooses
 }
 
 // matchPlan plans one MATCH.
@@ -51,8 +60,11 @@ type matchPlan struct {
 	conds    []*cond
 	paths    []*MakePath
 	inline   []inlineProps
-	taken    []*Slot // lists of edges that no edge of this pattern may be in
-	fresh    []*Slot // what this MATCH binds
+	wheres   []ast.Expr // written inside the pattern
+	inside   bool       // the conditions at hand are
+	from     int        // where in lookups the condition at hand begins
+	taken    []*Slot    // lists of edges that no edge of this pattern may be in
+	fresh    []*Slot    // what this MATCH binds
 	ops      []Op
 	bound    slotSet
 }
@@ -60,7 +72,7 @@ type matchPlan struct {
 // match plans the paths of one MATCH, or of a pattern in an expression. It returns the slots that
 // the pattern binds, too.
 func (b *binder) match(paths []ast.Path, where ast.Expr) ([]Op, []*Slot) {
-	plain, searches := splitSearches(paths)
+	plain, searches := b.splitSearches(paths)
 	if len(searches) > 0 {
 		return b.matchSearches(plain, searches, where)
 	}
@@ -71,10 +83,11 @@ func (b *binder) match(paths []ast.Path, where ast.Expr) ([]Op, []*Slot) {
 }
 
 func (b *binder) newMatch(paths []ast.Path) *matchPlan {
-	m := &matchPlan{binder: b, bound: b.scope.boundSlots()}
+	m := &matchPlan{binder: b, bound: b.scope.boundSlots(), from: len(b.lookups)}
 	for i := range paths {
 		m.addPath(&paths[i])
 	}
+	m.from = len(b.lookups)
 	return m
 }
 
@@ -98,16 +111,22 @@ func (m *matchPlan) addPath(p *ast.Path) {
 	first := len(m.hops)
 	for i := range p.Hops {
 		var h *patHop
-		if r := p.Hops[i].Repeat; r != nil {
-			h = m.repeat(r, left)
-		} else {
+		switch r := p.Hops[i].Repeat; {
+		case r == nil:
 			h = m.hop(&p.Hops[i].Edge, left, p.Search)
-			h.count = p.Count
+		case m.singleEdge(r, m.bound):
+			h = m.repeatEdge(r, left, p.Search)
+		default:
+			h = m.repeat(r, left)
 		}
+		h.count = p.Count
 		h.right = m.vertex(&p.Hops[i].To)
 		h.left.hops, h.right.hops = append(h.left.hops, h), append(h.right.hops, h)
 		m.hops = append(m.hops, h)
 		left = h.right
+	}
+	if p.Where != nil {
+		m.wheres = append(m.wheres, p.Where)
 	}
 	if !p.Var.Present() {
 		return
@@ -116,6 +135,9 @@ func (m *matchPlan) addPath(p *ast.Path) {
 	for _, h := range m.hops[first:] {
 		m.needEdge(h)
 		made.Edges = append(made.Edges, h.edge)
+	}
+	if len(p.Hops) == 1 {
+		m.hops[first].path = made
 	}
 	m.paths = append(m.paths, made)
 }
@@ -138,7 +160,16 @@ func (m *matchPlan) vertex(p *ast.VertexPattern) *patVertex {
 		v = &patVertex{slot: m.bind(p.Var, "v", VertexVar)}
 		m.vertices = append(m.vertices, v)
 	}
-	v.labels = m.labels(v.labels, &p.Labels)
+	if !p.Labels.Dynamic() {
+		v.labels = m.labels(v.labels, &p.Labels)
+	} else {
+		m.inline = append(m.inline, inlineProps{vertex: v, labels: &p.Labels})
+		for i := range p.Labels.Of { // an index serves the others
+			if l := &p.Labels.Of[i]; p.Labels.Op == ast.LabelAnd && l.Op == ast.LabelIs {
+				v.labels = m.labels(v.labels, l)
+			}
+		}
+	}
 	if p.Props != nil {
 		m.inline = append(m.inline, inlineProps{vertex: v, props: p.Props})
 	}
@@ -146,8 +177,14 @@ func (m *matchPlan) vertex(p *ast.VertexPattern) *patVertex {
 }
 
 func (m *matchPlan) hop(p *ast.EdgePattern, left *patVertex, search ast.Search) *patHop {
-	h := &patHop{left: left, dir: p.Direction, types: m.types(&p.Types), min: 1, max: 1,
+	h := &patHop{left: left, dir: p.Direction, min: 1, max: 1,
 		variable: p.Length.Variable || search != ast.AllPaths, search: search}
+	types := &p.Types
+	if types.Dynamic() {
+		m.needEdge(h)
+		m.inline, types = append(m.inline, inlineProps{hop: h, labels: types}), &ast.Labels{}
+	}
+	h.types = m.types(types)
 	if p.Length.Variable {
 		h.min, h.max = lengthOf(p.Length)
 	}
@@ -166,9 +203,10 @@ func (m *matchPlan) hop(p *ast.EdgePattern, left *patVertex, search ast.Search) 
 		m.needEdge(h)
 		if h.variable {
 			m.addCond(&Binary{ast.Eq, h.edge, old}, nil)
+			m.conds[len(m.conds)-1].inner = true
 			return h
 		}
-		if h.old = old; p.Types.Op != ast.NoLabels {
+		if h.old = old; types.Op != ast.NoLabels {
 			h.pattern = newLabels(nil, &p.Types, m.text[p.Types.Start:p.Types.End])
 		}
 		return h
@@ -275,11 +313,35 @@ type inlineProps struct {
 	vertex *patVertex
 	hop    *patHop
 	props  ast.Expr
+	labels *ast.Labels // dynamic ones, instead of props
+}
+
+// addLabelTest turns dynamic labels or types into a condition.
+func (m *matchPlan) addLabelTest(in inlineProps) {
+	var test Expr
+	switch {
+	case in.vertex != nil:
+		test = m.labelTest(in.vertex.slot, in.labels)
+	case in.hop.variable:
+		each := m.slot("e", EdgeVar)
+		test = &Quantifier{Kind: ast.AllOf, Slot: each, List: in.hop.edge,
+			Where: m.labelTest(each, in.labels)}
+	default:
+		test = m.labelTest(in.hop.edge, in.labels)
+	}
+	m.addCond(test, m.takePending())
 }
 
 // addProps turns the maps of patterns into conditions.
 func (m *matchPlan) addProps() {
-	for _, in := range m.inline {
+	inline, wheres := m.inline, m.wheres
+	m.inline, m.wheres, m.inside, m.from = nil, nil, true, len(m.lookups)
+	defer func() { m.inside = false }()
+	for _, in := range inline {
+		if in.labels != nil {
+			m.addLabelTest(in)
+			continue
+		}
 		for _, x := range in.props.(*ast.Map).Entries {
 			if in.vertex != nil {
 				prop := &Prop{in.vertex.slot, x.Key.Text, m.checkProperty(VertexVar, x.Key)}
@@ -298,11 +360,15 @@ func (m *matchPlan) addProps() {
 			m.addCond(cond, m.takePending())
 		}
 	}
-	m.inline = nil
+	for _, where := range wheres {
+		m.addWhere(where)
+	}
 }
 
 // addTypes adds the conditions on types that a source cannot judge.
 func (m *matchPlan) addTypes() {
+	m.inside = true
+	defer func() { m.inside = false }()
 	for _, h := range m.hops {
 		switch {
 		case h.types.Cond == nil:
@@ -318,7 +384,7 @@ func (m *matchPlan) addTypes() {
 
 // addWhere splits WHERE at its ANDs. A condition on the labels of a new vertex goes to the vertex.
 func (m *matchPlan) addWhere(where ast.Expr) {
-	if m.inline != nil {
+	if m.inline != nil || m.wheres != nil {
 		m.addProps() // first, as they are written before
 	}
 	if where == nil {
@@ -329,7 +395,7 @@ func (m *matchPlan) addWhere(where ast.Expr) {
 		m.addWhere(and.Right)
 		return
 	}
-	if has, ok := where.(*ast.HasLabels); ok {
+	if has, ok := where.(*ast.HasLabels); ok && !has.Labels.Dynamic() {
 		if name, ok := has.Of.(*ast.Variable); ok {
 			of := m.scope.slots[name.Name]
 			i := slices.IndexFunc(m.vertices, func(v *patVertex) bool { return v.slot == of && !v.bound })
@@ -339,13 +405,16 @@ func (m *matchPlan) addWhere(where ast.Expr) {
 			}
 		}
 	}
+	m.from = len(m.lookups)
 	e := m.expr(where)
 	m.addCond(e, m.takePending())
 }
 
 // addCond adds a condition. One that needs steps before it waits for the whole pattern.
 func (m *matchPlan) addCond(e Expr, pending []Op) {
-	c := &cond{expr: e, pending: pending, needs: slotSet{}}
+	c := &cond{expr: e, pending: pending, needs: slotSet{}, inner: m.inside,
+		reads: m.lookups[m.from:]}
+	m.from = len(m.lookups)
 	c.needs.uses(e)
 	for _, op := range pending {
 		c.needs[lastOfAll] = true

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -97,17 +98,15 @@ func (p *printer) op(op Op, depth int) {
 	case *IndexScan:
 		p.line(depth, "index scan %s by %s%s", element(op.To, op.Labels), op.what(), repoText(op.Repo))
 	case *LabelScan:
-		pointed := ""
-		if op.Pointed {
-			pointed = " and ends of all edges"
-		}
-		p.line(depth, "scan %s%s%s", element(op.To, op.Labels), pointed, repoText(op.Repo))
+		p.line(depth, "%s%s", op.what(), repoText(op.Repo))
 	case *CountScan:
 		p.line(depth, "count %s as %s%s", element(&Slot{}, op.Labels), op.To.Name, repoText(op.Repo))
 	case *Exchange:
 		p.line(depth, "exchange %s from each shard", cmp.Or(slotNames(op.Passes), "rows"))
 		p.ops(op.Ops, depth+1)
-	case *Expand, *CountReach, *Ends, *Shortest, *Repeat, *Choose:
+	case *Shortest:
+		p.shortest(op, depth)
+	case *Expand, *CountReach, *Ends, *Repeat, *Choose:
 		p.followOp(op, depth)
 	case *Filter:
 		p.line(depth, "filter %s", texts(op.Conds, " AND "))
@@ -140,7 +139,13 @@ func (p *printer) op(op Op, depth int) {
 func (p *printer) followOp(op Op, depth int) {
 	switch op := op.(type) {
 	case *Expand:
-		more := uniqueText(op.Unique)
+		more := uniqueText(op.Unique) + eachText(op.Each)
+		if op.Until != nil {
+			more += " until " + cmp.Or(texts(op.Until, " AND "), "the first")
+		}
+		if op.Shared {
+			more += " from all rows at once"
+		}
 		if op.For != nil {
 			more += " for " + assigns(op.For)
 		}
@@ -150,26 +155,12 @@ func (p *printer) followOp(op Op, depth int) {
 		if op.Others {
 			but = " but " + op.Reach.From.Name
 		}
-		p.line(depth, "count reach %s%s as %s", op.Reach.pattern(), but, op.To.Name)
+		p.line(depth, "count reach %s%s as %s", op.Reach.pattern(), eachText(op.Reach.Each)+but,
+			op.To.Name)
 	case *Ends:
 		x := Expand{From: op.Left, To: op.Right, Edge: op.Edge, Out: op.Out, In: op.In}
 		p.line(depth, "ends %s%s", x.pattern(), uniqueText(op.Unique))
-	case *Shortest:
-		all := "shortest path"
-		switch {
-		case op.Groups && op.Count == 1:
-			all = "all shortest paths"
-		case op.Groups:
-			all = fmt.Sprintf("shortest %d lengths", op.Count)
-		case op.Count > 1:
-			all = fmt.Sprintf("shortest %d paths", op.Count)
-		}
-		x := Expand{From: op.From, To: op.To, Edge: op.Edges, Out: op.Out, In: op.In, Types: op.Types,
-			Variable: true, Min: op.Min, Max: op.Max}
-		if op.Bare {
-			x.Edge = nil
-		}
-		p.line(depth, "%s %s", all, x.pattern())
+
 	case *Repeat:
 		p.line(depth, "repeat %s from (%s) to (%s)%s", lengthText(op.Min, op.Max), op.From.Name,
 			op.To.Name, uniqueText(op.Unique))
@@ -245,6 +236,17 @@ func equals(many bool) string {
 	return "="
 }
 
+func (op *LabelScan) what() string {
+	if len(op.Join) == 0 {
+		return "scan " + element(op.To, op.Labels)
+	}
+	var keys []Expr
+	for _, k := range op.Join {
+		keys = append(keys, &Binary{ast.Eq, k.Own, k.Row})
+	}
+	return "hash join " + element(op.To, op.Labels) + " on " + texts(keys, " AND ")
+}
+
 func (op *IndexScan) what() string {
 	name := map[graph.Index]string{graph.IndexName: "name", graph.IndexPath: "path"}[op.Index]
 	switch {
@@ -270,6 +272,38 @@ func slotNames(slots []*Slot) string {
 		names = append(names, s.Name)
 	}
 	return strings.Join(names, ", ")
+}
+
+func (p *printer) shortest(op *Shortest, depth int) {
+	all := "shortest path"
+	switch {
+	case op.Groups && op.Count == 1:
+		all = "all shortest paths"
+	case op.Groups:
+		all = fmt.Sprintf("shortest %d lengths", op.Count)
+	case op.Count > 1:
+		all = fmt.Sprintf("shortest %d paths", op.Count)
+	}
+	x := Expand{From: op.From, To: op.To, Edge: op.Edges, Out: op.Out, In: op.In, Types: op.Types,
+		Variable: true, Min: op.Min, Max: op.Max}
+	if op.Bare {
+		x.Edge = nil
+	}
+	p.line(depth, "%s %s%s", all, x.pattern(), eachText(op.Each))
+	if op.Accept != nil {
+		p.body(op.Accept, depth+1)
+	}
+}
+
+func eachText(filters []HopFilter) string {
+	var conds []Expr
+	for _, f := range filters {
+		conds = append(conds, f.Cond)
+	}
+	if len(conds) == 0 {
+		return ""
+	}
+	return " where each " + texts(slices.Compact(conds), " AND ")
 }
 
 func uniqueText(slots []*Slot) string {

@@ -1,11 +1,17 @@
 package plan
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 func (p *printer) writeOp(op Op, depth int) {
 	switch op := op.(type) {
 	case *Gate:
 		p.line(depth, "wait for all rows")
+	case *Transactions:
+		p.line(depth, "in transactions of %s rows", Text(op.Rows))
+		p.ops(op.Ops, depth+1)
 	case *Create:
 		p.line(depth, "create %s", strings.Join(op.texts(), ", "))
 	case *Merge:
@@ -36,15 +42,26 @@ func (op *Create) texts() []string {
 	for _, it := range op.Items {
 		switch it := it.(type) {
 		case *NewVertex:
-			out = append(out, "("+it.To.Name+labelText(it.Labels)+")")
+			out = append(out, "("+it.To.Name+labelText(it.Labels, it.Dynamic)+")")
 		case *NewEdge:
-			out = append(out, "("+it.From.Name+")-["+it.To.Name+":"+it.Type+"]->("+it.Other.Name+")")
+			name := it.To.Name + ":" + it.Type + dynamicText(it.Dynamic)
+			out = append(out, "("+it.From.Name+")-["+name+"]->("+it.Other.Name+")")
 		}
 	}
 	return out
 }
 
-func labelText(labels []string) string {
+func dynamicText(list []Expr) string {
+	if len(list) == 0 {
+		return ""
+	}
+	return "$(" + texts(list, ", ") + ")"
+}
+
+func labelText(labels []string, dynamic []Expr) string {
+	if len(dynamic) > 0 {
+		labels = append(slices.Clip(labels), dynamicText(dynamic))
+	}
 	if len(labels) == 0 {
 		return ""
 	}
@@ -58,13 +75,13 @@ func setTexts(items []SetItem) string {
 		of := Text(it.Of)
 		switch {
 		case it.Drop:
-			of = "remove " + of + labelText(it.Labels)
-		case len(it.Labels) > 0:
-			of = "set " + of + labelText(it.Labels)
+			of = "remove " + of + labelText(it.Labels, it.Dynamic)
+		case it.ChangesLabels():
+			of = "set " + of + labelText(it.Labels, it.Dynamic)
 		case it.Single && it.Value == nil:
-			of = "remove " + of + "." + it.Key
+			of = "remove " + of + "." + it.Key + dynamicText(it.Dynamic)
 		case it.Single:
-			of = "set " + of + "." + it.Key + " = " + Text(it.Value)
+			of = "set " + of + "." + it.Key + dynamicText(it.Dynamic) + " = " + Text(it.Value)
 		case it.Add:
 			of = "set " + of + " += " + Text(it.Value)
 		default:

@@ -32,6 +32,10 @@ func (b *binder) projection(p *ast.Projection) *projected {
 	old, next := b.scope, newScope()
 	if p.Star {
 		for _, name := range slices.Sorted(slices.Values(old.names)) {
+			if b.kept != nil && b.kept.slots[name] == old.slots[name] {
+				continue
+			}
+			b.lookups = append(b.lookups, old.slots[name])
 			pr.columns = append(pr.columns, column{name, old.slots[name]})
 			next.set(name, old.slots[name])
 		}
@@ -51,6 +55,11 @@ func (b *binder) projection(p *ast.Projection) *projected {
 		pr.seen.set(name, next.slots[name])
 	}
 	b.order(p, pr)
+	for i := 0; b.kept != nil && i < len(b.kept.names); i++ {
+		if name := b.kept.names[i]; next.slots[name] == nil {
+			next.set(name, b.kept.slots[name])
+		}
+	}
 	b.scope = next
 	b.bounds(p, pr)
 	return pr
@@ -177,6 +186,7 @@ func (b *binder) aggregate(e *ast.Func, f *value.AggregateFunction) Expr {
 		b.fail(e.Span, parse.CodeUnsupported, "return it under a name and order by the name",
 			"an aggregate over a subquery is not allowed here")
 	}
+	b.spareShortest(&agg)
 	g.before = append(g.before, b.pending...)
 	b.agg, b.scope, b.repeats, b.pending = g, scope, repeats, pending
 	g.op.Aggs = append(g.op.Aggs, agg)

@@ -1,14 +1,17 @@
 package plan
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/codegraphdb/codegraph/query/ast"
 )
 
 // splitSearches takes out the paths with a search that no step of its own can do: through more than
-// one edge pattern, or with conditions on what lies between the ends.
-func splitSearches(paths []ast.Path) (plain, searches []ast.Path) {
+// one edge pattern.
+func (b *binder) splitSearches(paths []ast.Path) (plain, searches []ast.Path) {
 	for _, p := range paths {
-		if p.Search == ast.AllPaths || simpleSearch(&p) {
+		if p.Search == ast.AllPaths || b.simpleSearch(&p) {
 			plain = append(plain, p)
 		} else {
 			searches = append(searches, p)
@@ -18,13 +21,14 @@ func splitSearches(paths []ast.Path) (plain, searches []ast.Path) {
 }
 
 // simpleSearch tells whether Shortest can do a search.
-func simpleSearch(p *ast.Path) bool {
-	if len(p.Hops) != 1 || p.Hops[0].Repeat != nil {
+func (b *binder) simpleSearch(p *ast.Path) bool {
+	if len(p.Hops) != 1 {
 		return false
 	}
-	e := &p.Hops[0].Edge
-	_, plainTypes := e.Types.Names(ast.LabelOr)
-	return plainTypes && e.Props == nil && e.Length.Variable && e.Length.Min <= 1
+	if r := p.Hops[0].Repeat; r != nil {
+		return b.singleEdge(r, b.scope.boundSlots())
+	}
+	return p.Hops[0].Edge.Length.Variable
 }
 
 // matchSearches plans a MATCH with searches: the other paths first, so that the ends are known
@@ -42,6 +46,7 @@ func (b *binder) matchSearches(plain, searches []ast.Path, where ast.Expr) ([]Op
 	var fresh []*Slot
 	if len(plain) > 0 {
 		m := b.newMatch(plain)
+		m.addWhere(nil)
 		for _, e := range early {
 			m.addWhere(e)
 		}
@@ -49,6 +54,17 @@ func (b *binder) matchSearches(plain, searches []ast.Path, where ast.Expr) ([]Op
 		ops, fresh, early = m.ops, m.fresh, nil
 	}
 	for i := range searches {
+		if p := &searches[i]; p.Search == ast.ShortestPath || p.Search == ast.AllShortestPaths {
+			pathNames(p, names) // the WHERE is a part of these searches
+			late = slices.DeleteFunc(late, func(e ast.Expr) bool {
+				if i < len(searches)-1 && !within(e, names) {
+					return false
+				}
+				p.Where = and(p.Where, e)
+				return true
+			})
+		}
+		pathNames(&searches[i], names)
 		op, slots := b.choose(searches[i])
 		ops, fresh = append(ops, op), append(fresh, slots...)
 	}
@@ -81,20 +97,47 @@ func splitWhere(e ast.Expr, names map[string]bool) (early, late []ast.Expr) {
 		e2, l2 := splitWhere(and.Right, names)
 		return append(early, e2...), append(late, l2...)
 	}
-	simple := true
-	ast.Walk(e, func(x ast.Expr) bool {
-		switch x := x.(type) {
-		case *ast.Variable:
-			simple = simple && names[x.Name]
-		case *ast.Pattern, *ast.PatternComp, *ast.Subquery, *ast.ListComp, *ast.Quantifier, *ast.Reduce:
-			simple = false
-		}
-		return simple
-	})
-	if simple {
+	if within(e, names) {
 		return []ast.Expr{e}, nil
 	}
 	return nil, []ast.Expr{e}
+}
+
+func and(a, b ast.Expr) ast.Expr {
+	if a == nil {
+		return b
+	}
+	return &ast.Binary{Span: b.Bounds(), Op: ast.And, Left: a, Right: b}
+}
+
+// within tells whether an expression is known to need no other variables than names.
+func within(e ast.Expr, names map[string]bool) bool {
+	known := true
+	ast.Walk(e, func(x ast.Expr) bool {
+		var own []ast.Name
+		switch x := x.(type) {
+		case *ast.Variable:
+			known = known && names[x.Name]
+		case *ast.Pattern, *ast.PatternComp, *ast.Subquery:
+			known = false
+		case *ast.ListComp:
+			own = []ast.Name{x.Var}
+		case *ast.Quantifier:
+			own = []ast.Name{x.Var}
+		case *ast.Reduce:
+			own = []ast.Name{x.Var, x.Acc}
+		}
+		if own == nil {
+			return known
+		}
+		inner := maps.Clone(names)
+		for _, n := range own {
+			inner[n.Text] = true
+		}
+		ast.Children(x, func(c ast.Expr) { known = known && within(c, inner) })
+		return false
+	})
+	return known
 }
 
 // choose plans a search that looks at all paths of a pattern.
@@ -113,6 +156,7 @@ func (b *binder) choose(p ast.Path) (*Choose, []*Slot) {
 		op.Body = &Body{Parts: [][]Op{ops}, Row: inner.row}
 	})
 	op.Path = b.scope.slots[p.Var.Text]
+	b.lookups = append(b.lookups, op.Path)
 	if !named {
 		b.scope = b.scope.without(p.Var.Text)
 	}

@@ -23,6 +23,9 @@ func (b *binder) collect(mode CollectMode, plan func(inner *binder, c *Collect))
 	})
 	c.local, b.touched = b.touched, touched || b.touched
 	b.pending = append(b.pending, c)
+	if mode == CollectExists {
+		b.deferred = append(b.deferred, func(func(*Slot) bool) { stopAtFirst(c.Body) })
+	}
 	return c.To
 }
 
@@ -61,6 +64,7 @@ func (b *binder) subqueryExpr(e *ast.Subquery) Expr {
 		ast.CollectOf: CollectList}[e.Kind]
 	return b.collect(mode, func(inner *binder, c *Collect) {
 		var columns []column
+		inner.kept = inner.scope
 		c.Body, columns = inner.body(e.Body, func(*ast.Part) *scope { return inner.scope })
 		if mode == CollectList {
 			c.Yield = columns[0].slot
@@ -76,7 +80,7 @@ func (b *binder) body(st *ast.Statement, start func(*ast.Part) *scope) (*Body, [
 	for i := range st.Parts {
 		p := &st.Parts[i]
 		inner := &binder{shared: b.shared, scope: start(p).clone(), row: b.row, local: b.local,
-			unique: b.unique}
+			unique: b.unique, kept: b.kept}
 		ops, own := inner.part(p)
 		b.touched = b.touched || inner.touched
 		if len(st.Parts) == 1 {
@@ -104,8 +108,11 @@ func (b *binder) callQuery(ops []Op, c *ast.CallQuery) []Op {
 	op := &CallQuery{}
 	outer, wrote := b.scope, b.writes
 	b.writes = false
+	var columns []column
 	b.subquery(newScope(), func(inner *binder) {
-		var columns []column
+		if c.Scoped {
+			inner.kept = imported(c, &c.Body.Parts[0], outer)
+		}
 		op.Body, columns = inner.body(c.Body, func(p *ast.Part) *scope { return imported(c, p, outer) })
 		op.Unit = len(columns) == 0
 		for _, col := range columns {
@@ -113,10 +120,40 @@ func (b *binder) callQuery(ops []Op, c *ast.CallQuery) []Op {
 		}
 	})
 	op.Writes, b.writes = b.writes, b.writes || wrote
-	if op.Writes {
-		return gated(ops, op)
+	var step Op = op
+	if c.Optional {
+		step = b.orNulls([]Op{op}, columns)[0]
 	}
-	return append(ops, op)
+	if c.Batches != nil {
+		return gated(ops, b.transactions(c.Batches, step))
+	}
+	if op.Writes {
+		return gated(ops, step)
+	}
+	return append(ops, step)
+}
+
+// orNulls makes the steps of OPTIONAL CALL keep the rows for which they give none.
+func (b *binder) orNulls(ops []Op, columns []column) []Op {
+	if len(columns) == 0 {
+		return ops
+	}
+	body := &Body{Parts: [][]Op{ops}, Row: b.hidden("row", Any)}
+	return []Op{&Optional{Body: body, Nulls: slotsOf(columns)}}
+}
+
+func (b *binder) transactions(c *ast.Batches, call Op) Op {
+	const defaultRows = int64(1000)
+	op := &Transactions{Ops: []Op{&Gate{Relies: true}, call}, Rows: &Const{defaultRows},
+		OnError: c.OnError}
+	if c.Rows != nil {
+		op.Rows = b.expr(c.Rows)
+	}
+	if c.Status.Present() {
+		op.Status = b.slot(c.Status.Text, Any)
+		b.scope.set(c.Status.Text, op.Status)
+	}
+	return op
 }
 
 // imported is what a part of a subquery sees: what is listed, or, where nothing is, everything for

@@ -16,9 +16,10 @@ type Create struct{ Items []Op }
 
 // NewVertex makes a vertex. Props, if not nil, gives its properties.
 type NewVertex struct {
-	To     *Slot
-	Labels []string
-	Props  Expr
+	To      *Slot
+	Labels  []string
+	Dynamic []Expr // give more labels
+	Props   Expr
 }
 
 // NewEdge makes an edge.
@@ -26,6 +27,7 @@ type NewEdge struct {
 	To          *Slot
 	From, Other *Slot
 	Type        string
+	Dynamic     []Expr // gives the type instead
 	Props       Expr
 }
 
@@ -43,13 +45,14 @@ type Set struct{ Items []SetItem }
 
 // SetItem is one change of what Of gives; on null it does nothing.
 type SetItem struct {
-	Of     Expr
-	Labels []string // to add or, with Drop, to take away; else Value is assigned
-	Drop   bool
-	Key    string // a single property, if Single
-	Single bool
-	Add    bool // Value changes only the properties that it has
-	Value  Expr // nil takes the property away
+	Of      Expr
+	Labels  []string // to add or, with Drop, to take away; else Value is assigned
+	Dynamic []Expr   // give more labels, or the key
+	Drop    bool
+	Key     string // a single property, if Single
+	Single  bool
+	Add     bool // Value changes only the properties that it has
+	Value   Expr // nil takes the property away
 }
 
 // Delete deletes vertices, edges and paths: those of all rows at once.
@@ -140,8 +143,8 @@ func (c *creation) vertex(p *ast.VertexPattern) *Slot {
 	if c.there[slot.N] {
 		return slot
 	}
-	labels, _ := p.Labels.Names(ast.LabelAnd)
-	c.op.Items = append(c.op.Items, &NewVertex{To: slot, Labels: textsOf(labels),
+	labels, dynamic, _ := p.Labels.List()
+	c.op.Items = append(c.op.Items, &NewVertex{To: slot, Labels: labels, Dynamic: c.exprs(dynamic),
 		Props: c.optional(p.Props)})
 	c.there[slot.N] = true
 	return slot
@@ -149,22 +152,15 @@ func (c *creation) vertex(p *ast.VertexPattern) *Slot {
 
 // edge makes an edge. Without a direction, as MERGE allows, it leads onwards.
 func (c *creation) edge(p *ast.EdgePattern, left, right *Slot) *Slot {
-	types, _ := p.Types.Names(ast.LabelIs)
-	op := &NewEdge{To: c.named(p.Var, "e", EdgeVar), From: left, Other: right, Type: types[0].Text,
+	_, dynamic, _ := p.Types.List()
+	op := &NewEdge{To: c.named(p.Var, "e", EdgeVar), From: left, Other: right,
+		Type: p.Types.Name.Text, Dynamic: c.exprs(dynamic),
 		Props: c.optional(p.Props)}
 	if p.Direction == ast.In {
 		op.From, op.Other = right, left
 	}
 	c.op.Items = append(c.op.Items, op)
 	return op.To
-}
-
-func textsOf(names []ast.Name) []string {
-	var out []string
-	for _, n := range names {
-		out = append(out, n.Text)
-	}
-	return out
 }
 
 func (b *binder) merge(c *ast.Merge) Op {
@@ -186,16 +182,9 @@ func (b *binder) setItems(items []ast.SetItem) []SetItem {
 	var out []SetItem
 	for i := range items {
 		it := &items[i]
-		switch target := it.Target.(type) {
-		case *ast.HasLabels:
-			labels, _ := target.Labels.Names(ast.LabelAnd)
-			out = append(out, SetItem{Of: b.expr(target.Of), Labels: textsOf(labels)})
-		case *ast.Property:
-			out = append(out, SetItem{Of: b.expr(target.Of), Key: target.Key.Text, Single: true,
-				Value: b.expr(it.Value)})
-		default:
-			out = append(out, SetItem{Of: b.expr(target), Add: it.Add, Value: b.expr(it.Value)})
-		}
+		item := b.target(it.Target)
+		item.Add, item.Value = it.Add, b.optional(it.Value)
+		out = append(out, item)
 	}
 	return out
 }
@@ -203,13 +192,26 @@ func (b *binder) setItems(items []ast.SetItem) []SetItem {
 func (b *binder) removeItems(items []ast.Expr) []SetItem {
 	var out []SetItem
 	for _, it := range items {
-		switch it := it.(type) {
-		case *ast.HasLabels:
-			labels, _ := it.Labels.Names(ast.LabelAnd)
-			out = append(out, SetItem{Of: b.expr(it.Of), Labels: textsOf(labels), Drop: true})
-		case *ast.Property:
-			out = append(out, SetItem{Of: b.expr(it.Of), Key: it.Key.Text, Single: true})
-		}
+		item := b.target(it)
+		item.Drop = !item.Single
+		out = append(out, item)
 	}
 	return out
 }
+
+// target binds what SET or REMOVE changes.
+func (b *binder) target(e ast.Expr) SetItem {
+	switch e := e.(type) {
+	case *ast.HasLabels:
+		labels, dynamic, _ := e.Labels.List()
+		return SetItem{Of: b.expr(e.Of), Labels: labels, Dynamic: b.exprs(dynamic)}
+	case *ast.Property:
+		return SetItem{Of: b.expr(e.Of), Key: e.Key.Text, Single: true}
+	case *ast.Index:
+		return SetItem{Of: b.expr(e.Of), Dynamic: []Expr{b.expr(e.Key)}, Single: true}
+	}
+	return SetItem{Of: b.expr(e)}
+}
+
+// ChangesLabels reports whether the item is about labels, not properties.
+func (it *SetItem) ChangesLabels() bool { return !it.Single && it.Value == nil }

@@ -56,6 +56,7 @@ type Sharded interface {
 type Shard struct {
 	ID     uint64
 	Remote bool // it is read on another node
+	Slots  graph.SlotRange
 }
 
 // Replies are what a shard says to a fragment. They begin anew if another replica takes over.

@@ -15,7 +15,7 @@ func (i Instant) Add(d Duration, n int64) Instant {
 		i.Day += seconds / daySeconds
 		return i
 	}
-	if i.Zone != nil { // the offset may have changed with the date
+	if i.Zone != nil && (d.Months != 0 || d.Days != 0) { // the offset may change with the date
 		i = i.in(i.Zone)
 	}
 	at, atNanos := i.epoch()
@@ -31,31 +31,25 @@ func (i Instant) Add(d Duration, n int64) Instant {
 }
 
 // aligned makes two instants comparable: what only one of them has is taken from there, except that
-// a missing time is midnight. Without a date on both sides only the times count.
+// a missing time is midnight. Without a date on both sides there are no months and days.
 func aligned(a, b Instant) (x, y Instant, dates bool) {
-	dates = a.Kind.hasDate() && b.Kind.hasDate()
-	x, y = a, b
-	if !dates {
-		x.Day, y.Day = 0, 0
+	return a.completedBy(b), b.completedBy(a), a.Kind.hasDate() && b.Kind.hasDate()
+}
+
+// completedBy returns i as a DateTime, with the date and the zone of other where it has none.
+func (i Instant) completedBy(other Instant) Instant {
+	had := i.Kind
+	if i.Kind = DateTime; !had.hasDate() {
+		i.Day = other.Day
 	}
-	switch {
-	case a.Kind.hasOffset() && !b.Kind.hasOffset():
-		y.Offset, y.Zone = a.Offset, a.Zone
-	case b.Kind.hasOffset() && !a.Kind.hasOffset():
-		x.Offset, x.Zone = b.Offset, b.Zone
+	if had.hasOffset() {
+		return i
 	}
-	x.Kind, y.Kind = DateTime, DateTime
-	if dates {
-		if x.Zone != nil {
-			x = x.in(x.Zone)
-		}
-		if y.Zone != nil {
-			y = y.in(y.Zone)
-		}
-	} else {
-		x.Zone, y.Zone = nil, nil
+	if i.Offset = other.Offset; other.Zone != nil {
+		i.Offset = noOffset
+		return i.in(other.Zone)
 	}
-	return x, y, dates
+	return i
 }
 
 // Between is the duration from a to b in months, days and seconds, each as large as it can be.
@@ -107,6 +101,9 @@ func seconds(a, b Instant) Duration {
 func monthsBetween(a, b Instant) int64 {
 	from, to := civil(a.Day), civil(b.Day)
 	months := int64(to.Year()-from.Year())*12 + int64(to.Month()) - int64(from.Month())
+	if months > 0 && to.Day() < from.Day() { // 31 January to 29 February is no whole month
+		return months - 1
+	}
 	return towards(a, b, months, func(n int64) Duration { return Duration{Months: n} })
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
+	"math/big"
 	"regexp"
 	"slices"
 	"strconv"
@@ -25,24 +25,40 @@ const monthDays = 30.436875
 
 var errTooLong = errors.New("the duration is too long")
 
-// amount collects parts that may have fractions: what is no whole month is counted in days, and
-// what is no whole day in seconds.
-type amount struct {
-	months, days, seconds float64
-	nanos                 float64
+// amount collects parts that may have fractions, exactly: what is no whole month is counted in
+// days, and what is no whole day in nanoseconds.
+type amount struct{ months, days, nanos big.Rat }
+
+// whole returns the integer part of n, and leaves the fraction in it.
+func whole(n *big.Rat) *big.Int {
+	w := new(big.Int).Quo(n.Num(), n.Denom())
+	n.Sub(n, new(big.Rat).SetInt(w))
+	return w
 }
 
-func (a amount) duration() (Duration, error) {
-	months, rest := math.Modf(a.months)
-	days, dayRest := math.Modf(a.days + rest*monthDays)
-	seconds, secondRest := math.Modf(a.seconds)
-	nanos := math.Round(dayRest*float64(dayNanos)) + math.Round(secondRest*1e9) + math.Trunc(a.nanos)
-	for _, n := range []float64{months, days, seconds, nanos} {
-		if !(math.Abs(n) < 1<<62) {
-			return Duration{}, errTooLong
-		}
+func (a *amount) duration() (Duration, error) {
+	const monthSeconds = monthDays * daySeconds
+	months := whole(&a.months)
+	a.days.Add(&a.days, a.months.Mul(&a.months, big.NewRat(monthSeconds, daySeconds)))
+	days := whole(&a.days)
+	a.nanos.Add(&a.nanos, a.days.Mul(&a.days, big.NewRat(dayNanos, 1)))
+	seconds, nanos := new(big.Int).DivMod(whole(&a.nanos), big.NewInt(second), new(big.Int))
+	if !months.IsInt64() || !days.IsInt64() || !seconds.IsInt64() {
+		return Duration{}, errTooLong
 	}
-	return normal(int64(months), int64(days), int64(seconds), int64(nanos)), nil
+	return Duration{months.Int64(), days.Int64(), seconds.Int64(), nanos.Int64()}, nil
+}
+
+// exact returns a number as it is written: 0.1 is a tenth. It is nil for anything else.
+func exact(v any) *big.Rat {
+	switch v := v.(type) {
+	case int64:
+		return big.NewRat(v, 1)
+	case float64:
+		n, _ := new(big.Rat).SetString(strconv.FormatFloat(v, 'g', -1, 64))
+		return n
+	}
+	return nil
 }
 
 // normal brings the nanoseconds into their bounds.
@@ -51,53 +67,51 @@ func normal(months, days, seconds, nanos int64) Duration {
 	return Duration{months, days, seconds + carry, nanos - carry*second}
 }
 
-// units says how much of an amount one of a unit is.
-var units = map[string]amount{
+// unit is a length in months, days and nanoseconds.
+type unit struct{ months, days, nanos int64 }
+
+var units = map[string]unit{
 	"years": {months: 12}, "quarters": {months: 3}, "months": {months: 1}, "weeks": {days: 7},
-	"days": {days: 1}, "hours": {seconds: 3600}, "minutes": {seconds: 60}, "seconds": {seconds: 1},
+	"days": {days: 1}, "hours": {nanos: 3600e9}, "minutes": {nanos: 60e9}, "seconds": {nanos: 1e9},
 	"milliseconds": {nanos: 1e6}, "microseconds": {nanos: 1e3}, "nanoseconds": {nanos: 1},
 }
 
-func (a *amount) add(n float64, unit amount) {
-	a.months += n * unit.months
-	a.days += n * unit.days
-	a.seconds += n * unit.seconds
-	a.nanos += n * unit.nanos
+func (a *amount) add(n *big.Rat, u unit) {
+	a.months.Add(&a.months, new(big.Rat).Mul(n, big.NewRat(u.months, 1)))
+	a.days.Add(&a.days, new(big.Rat).Mul(n, big.NewRat(u.days, 1)))
+	a.nanos.Add(&a.nanos, new(big.Rat).Mul(n, big.NewRat(u.nanos, 1)))
 }
 
 // DurationFromMap makes a Duration of a map of units.
 func DurationFromMap(m map[string]any) (Duration, error) {
 	var a amount
-	for _, name := range slices.Sorted(maps.Keys(m)) { // the order counts for sums of fractions
+	for _, name := range slices.Sorted(maps.Keys(m)) {
 		unit, ok := units[name]
 		if !ok {
 			return Duration{}, fmt.Errorf("unknown unit %q", name)
 		}
-		switch v := m[name].(type) {
-		case int64:
-			a.add(float64(v), unit)
-		case float64:
-			a.add(v, unit)
-		default:
-			return Duration{}, fmt.Errorf("%s must be a number", name)
+		n := exact(m[name])
+		if n == nil {
+			return Duration{}, fmt.Errorf("%s must be a finite number", name)
 		}
+		a.add(n, unit)
 	}
 	return a.duration()
 }
 
-const number = `(?:([+-]?\d+(?:[.,]\d+)?)`
+const number = `(?:([+-]?\d{1,30}(?:[.,]\d{1,30})?)`
 
 var (
 	unitForm = regexp.MustCompile(`^([+-]?)P` + number + `Y)?` + number + `M)?` + number + `W)?` +
 		number + `D)?(?:T` + number + `H)?` + number + `M)?` + number + `S)?)?$`)
 	unitNames  = []string{"years", "months", "weeks", "days", "hours", "minutes", "seconds"}
-	clockForm  = regexp.MustCompile(`^P(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d(?:\.\d+)?)$`)
+	clockForm  = regexp.MustCompile(`^P(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d(?:\.\d{1,30})?)$`)
 	clockNames = []string{"years", "months", "days", "hours", "minutes", "seconds"}
 )
 
 // ParseDuration reads P12Y5M14DT16H12M70.5S, and P2012-02-02T14:37:21.545.
 func ParseDuration(text string) (Duration, error) {
-	groups, names, sign := unitForm.FindStringSubmatch(text), unitNames, 1.0
+	groups, names, sign := unitForm.FindStringSubmatch(text), unitNames, int64(1)
 	switch {
 	case groups == nil:
 		groups, names = clockForm.FindStringSubmatch(text), clockNames
@@ -115,11 +129,11 @@ func ParseDuration(text string) (Duration, error) {
 		if groups[i+1] == "" {
 			continue
 		}
-		n, err := strconv.ParseFloat(strings.Replace(groups[i+1], ",", ".", 1), 64)
-		if err != nil {
-			return Duration{}, err
+		n, ok := new(big.Rat).SetString(strings.Replace(groups[i+1], ",", ".", 1))
+		if !ok {
+			return Duration{}, fmt.Errorf("invalid duration %q", text)
 		}
-		a.add(sign*n, units[name])
+		a.add(n.Mul(n, big.NewRat(sign, 1)), units[name])
 	}
 	return a.duration()
 }
@@ -172,10 +186,26 @@ func (d Duration) Plus(o Duration, n int64) Duration {
 	return normal(d.Months+n*o.Months, d.Days+n*o.Days, d.Seconds+n*o.Seconds, d.Nanos+n*o.Nanos)
 }
 
-// Times is d * f, with fractions as DurationFromMap counts them.
-func (d Duration) Times(f float64) (Duration, error) {
-	return amount{float64(d.Months) * f, float64(d.Days) * f, float64(d.Seconds) * f,
-		float64(d.Nanos) * f}.duration()
+// Times is d * f, with fractions as DurationFromMap counts them. F is an int64 or a float64.
+func (d Duration) Times(f any) (Duration, error) { return d.scaled(exact(f)) }
+
+// Over is d / f.
+func (d Duration) Over(f any) (Duration, error) {
+	n := exact(f)
+	if n == nil || n.Sign() == 0 {
+		return Duration{}, errors.New("a duration is divided by a finite number other than zero")
+	}
+	return d.scaled(n.Inv(n))
+}
+
+func (d Duration) scaled(by *big.Rat) (Duration, error) {
+	if by == nil {
+		return Duration{}, errTooLong
+	}
+	var a amount
+	a.add(by, unit{d.Months, d.Days, d.Nanos})
+	a.add(new(big.Rat).Mul(by, big.NewRat(d.Seconds, 1)), unit{nanos: second})
+	return a.duration()
 }
 
 // CompareDurations orders by the mean length, then by the parts.

@@ -1,8 +1,32 @@
 package temporal
 
+import "strings"
+
+// fieldNames has the names of parts by their lower case; it is never written after its making.
+var fieldNames = func() map[string]string {
+	names := map[string]string{"quarterday": "dayOfQuarter"}
+	for _, name := range strings.Fields(`weekYear ordinalDay weekDay dayOfWeek dayOfQuarter
+		offsetMinutes offsetSeconds epochSeconds epochMillis quartersOfYear monthsOfQuarter monthsOfYear
+		daysOfWeek minutesOfHour secondsOfMinute millisecondsOfSecond microsecondsOfSecond
+		nanosecondsOfSecond`) {
+		names[strings.ToLower(name)] = name
+	}
+	return names
+}()
+
+// fieldName returns the usual spelling of a part that is named in any case.
+func fieldName(name string) string {
+	name = strings.ToLower(name)
+	if usual, ok := fieldNames[name]; ok {
+		return usual
+	}
+	return name
+}
+
 // Field is a part of an Instant by the name that Cypher gives it: an integer or a string. It is nil
 // if this kind has no such part.
 func (i Instant) Field(name string) any {
+	name = fieldName(name)
 	if n, ok := dateField(i.Day, name); ok && i.Kind.hasDate() {
 		return n
 	}
@@ -58,6 +82,7 @@ func timeField(nano int64, name string) (int64, bool) {
 
 // Field is a part of a Duration by the name that Cypher gives it; nil if there is none.
 func (d Duration) Field(name string) any {
+	name = fieldName(name)
 	values := map[string]int64{
 		"years": d.Months / 12, "quarters": d.Months / 3, "months": d.Months,
 		"weeks": d.Days / 7, "days": d.Days,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 )
@@ -101,11 +102,23 @@ func (i Instant) location() *time.Location {
 }
 
 // in sets the local date and time in a zone; where clocks skip it, that is later by what they skip.
+// Where they repeat it, the offset of i stays if it is one of the two, else the earlier one is
+// taken.
 func (i Instant) in(zone *time.Location) Instant {
-	y, m, d := civil(i.Day).Date()
-	seconds := int(i.Nano / second)
-	return New(i.Kind, time.Date(y, m, d, 0, 0, seconds, int(i.Nano%second), zone))
+	local := i.Day*daySeconds + i.Nano/second
+	offsetAt := func(moment int64) int64 {
+		_, offset := time.Unix(moment, 0).In(zone).Zone()
+		return int64(offset)
+	}
+	offset, after := offsetAt(local-daySeconds), offsetAt(local+daySeconds)
+	if offsetAt(local-after) == after && (offsetAt(local-offset) != offset || i.Offset == after) {
+		offset = after
+	}
+	return New(i.Kind, time.Unix(local-offset, i.Nano%second).In(zone))
 }
+
+// noOffset is the Offset of a local time that is not in a zone yet.
+const noOffset = math.MinInt64
 
 // Compare orders two instants of one kind by the moment, then by the offset.
 func Compare(a, b Instant) int {

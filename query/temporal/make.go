@@ -1,12 +1,20 @@
 package temporal
 
 import (
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 )
 
 // parts is a map of Cypher that names parts of a date or a time.
 type parts map[string]any
+
+var partNames = strings.Fields(`year quarter month week day ordinalDay dayOfWeek dayOfQuarter hour
+	minute second millisecond microsecond nanosecond timezone date time datetime epochSeconds
+	epochMillis`)
 
 func (m parts) has(name string) bool {
 	_, ok := m[name]
@@ -43,11 +51,40 @@ func (m parts) other(name string) (*Instant, error) {
 // FromMap makes an Instant of the parts in m. Other instants under date, time or datetime give the
 // parts that m does not name itself.
 func FromMap(k Kind, m map[string]any, zones Zones) (Instant, error) {
-	s := selection{kind: k, parts: m}
+	all := parts{}
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		if all[fieldName(name)] = m[name]; !slices.Contains(partNames, fieldName(name)) {
+			return Instant{}, fmt.Errorf("a date or time has no part %q", name)
+		}
+	}
+	all, err := all.fromEpoch()
+	if err != nil {
+		return Instant{}, err
+	}
+	s := selection{kind: k, parts: all}
 	if err := s.bases(zones); err != nil {
 		return Instant{}, err
 	}
 	return s.make()
+}
+
+// fromEpoch turns epochSeconds and epochMillis into the part datetime.
+func (m parts) fromEpoch() (parts, error) {
+	if !m.has("epochSeconds") && !m.has("epochMillis") {
+		return m, nil
+	}
+	var seconds, millis int64
+	if err := errors.Join(m.read("epochSeconds", &seconds),
+		m.read("epochMillis", &millis)); err != nil {
+		return nil, err
+	}
+	const most = 31556889832780799 // the end of the year 999,999,999
+	if seconds > most || seconds < -most || m.has("epochSeconds") && m.has("epochMillis") {
+		return nil, errors.New("give either epochSeconds or epochMillis, within a billion years")
+	}
+	m = maps.Clone(m)
+	m["datetime"] = New(DateTime, time.Unix(seconds+millis/1000, millis%1000*1e6).UTC())
+	return m, nil
 }
 
 // selection is an Instant in the making.
@@ -89,7 +126,7 @@ func (s *selection) bases(zones Zones) error {
 }
 
 func (s *selection) make() (Instant, error) {
-	out := Instant{Kind: s.kind}
+	out := Instant{Kind: s.kind, Offset: noOffset}
 	var err error
 	if s.kind.hasDate() {
 		var base *int64
@@ -104,7 +141,7 @@ func (s *selection) make() (Instant, error) {
 	if s.time != nil {
 		out.Nano = s.time.Nano
 		if s.time.Kind.hasOffset() {
-			zone = s.time.location()
+			zone, out.Offset = s.time.location(), s.time.Offset
 		}
 		if s.kind == Time { // which has no date that a named zone could need
 			zone = time.FixedZone("", int(s.time.Offset))
@@ -113,8 +150,9 @@ func (s *selection) make() (Instant, error) {
 	if s.zone != nil {
 		if s.time != nil && s.time.Kind.hasOffset() && s.kind.hasOffset() {
 			// The time is the same moment in the other zone; the date stays.
-			there := Instant{Kind: DateTime, Day: out.Day, Nano: out.Nano}.in(zone)
-			out.Nano = New(DateTime, there.moment().In(s.zone)).Nano
+			there := Instant{Kind: DateTime, Day: out.Day, Nano: out.Nano, Offset: out.Offset}.in(zone)
+			moved := New(DateTime, there.moment().In(s.zone))
+			out.Nano, out.Offset = moved.Nano, moved.Offset
 		}
 		zone = s.zone
 	}

@@ -115,7 +115,7 @@ func Parse(k Kind, text string, zones Zones) (Instant, error) {
 			return out, err
 		}
 	}
-	if !k.hasTime() || (clock == "" && k.hasDate()) {
+	if !k.hasTime() || clock == "" && k.hasDate() {
 		return out, nil
 	}
 	zone := ""
@@ -126,7 +126,11 @@ func Parse(k Kind, text string, zones Zones) (Instant, error) {
 		return out, err
 	}
 	location := time.UTC
-	if _, name, ok := strings.Cut(strings.TrimSuffix(zone, "]"), "["); ok {
+	out.Offset = noOffset
+	if offset, name, ok := strings.Cut(strings.TrimSuffix(zone, "]"), "["); ok {
+		if fixed, err := parseZone(offset, zones); err == nil { // it chooses among repeated hours
+			out.Offset = New(Time, time.Unix(0, 0).In(fixed)).Offset
+		}
 		zone = name // the name says more than the offset before it
 	}
 	if zone != "" {

@@ -120,8 +120,15 @@ func (s *sum) Add(args []any) error {
 	if args[0] == nil {
 		return nil
 	}
-	if !isNumber(args[0]) {
-		return badArgument("sum", args[0], "numbers")
+	if KindOf(args[0]) == KindDuration && s.total == int64(0) {
+		s.total = args[0]
+		return nil
+	}
+	if KindOf(s.total) == KindDuration && args[0] == int64(0) { // the sum of a shard without rows
+		return nil
+	}
+	if !isNumber(args[0]) && KindOf(args[0]) != KindDuration {
+		return badArgument("sum", args[0], "numbers or durations")
 	}
 	total, err := Add(s.total, args[0])
 	s.total = total
@@ -130,29 +137,32 @@ func (s *sum) Add(args []any) error {
 
 func (s *sum) Result() (any, error) { return s.total, nil }
 
+// average is that of numbers, or of durations.
 type average struct {
-	total float64
+	total any // a float or a duration; nil before the first value
 	n     int64
 }
 
-func (a *average) Add(args []any) error {
-	if args[0] == nil {
+func (a *average) Add(args []any) error { return a.add(args[0], 1) }
+
+// add adds the sum of n values.
+func (a *average) add(v any, n int64) (err error) {
+	switch {
+	case v == nil:
 		return nil
+	case isNumber(v):
+		v = ToFloat(v)
+	case KindOf(v) != KindDuration:
+		return badArgument("avg", v, "numbers or durations")
 	}
-	if !isNumber(args[0]) {
-		return badArgument("avg", args[0], "numbers")
+	if a.total != nil {
+		v, err = Add(a.total, v)
 	}
-	a.total += ToFloat(args[0])
-	a.n++
-	return nil
+	a.total, a.n = v, a.n+n
+	return err
 }
 
-func (a *average) Result() (any, error) {
-	if a.n == 0 {
-		return nil, nil
-	}
-	return a.total / float64(a.n), nil
-}
+func (a *average) Result() (any, error) { return Arithmetic("/", a.total, a.n) }
 
 // avgPart gives the sum and the count of its values, which avgOfParts takes.
 type avgPart struct{ average }
@@ -163,12 +173,10 @@ type avgOfParts struct{ average }
 
 func (a *avgOfParts) Add(args []any) error {
 	part, _ := args[0].([]any)
-	if len(part) != 2 || !isNumber(part[0]) || !isNumber(part[1]) {
+	if len(part) != 2 || !isNumber(part[1]) {
 		return badArgument("avg", args[0], "a sum and a count from each shard")
 	}
-	a.total += ToFloat(part[0])
-	a.n += int64(ToFloat(part[1]))
-	return nil
+	return a.add(part[0], int64(ToFloat(part[1])))
 }
 
 // extreme is min or max, by the order of ORDER BY.

@@ -30,7 +30,7 @@ type Function struct {
 
 // Call computes the function. The number of arguments has been checked.
 func (f *Function) Call(env *Env, args []any) (any, error) {
-	if !f.Nulls && slices.Contains(args, nil) {
+	if !f.Nulls && slices.ContainsFunc(args, func(v any) bool { return v == nil }) {
 		return nil, nil
 	}
 	return f.call(env, args)
@@ -42,7 +42,7 @@ const unlimited = 1 << 20
 // functions is never written after its making.
 var functions = index(slices.Concat(
 	conversions(), graphFunctions(), listFunctions(), stringFunctions(), mathFunctions(),
-	timeFunctions()),
+	timeFunctions(), neo4jFunctions()),
 	func(f *Function) string { return f.Name })
 
 // index finds elements of a table by their name in lower case.
@@ -82,4 +82,33 @@ func one[T any](name, wanted string, f func(T) any) Function {
 		}
 		return f(v), nil
 	}}
+}
+
+// Category returns the group of a function or aggregate, as SHOW FUNCTIONS names it.
+func Category(name string) string {
+	has := func(table []Function) bool {
+		return slices.ContainsFunc(table, func(f Function) bool { return f.Name == name })
+	}
+	named := func(names string) bool { return slices.Contains(strings.Fields(names), name) }
+	switch {
+	case FindAggregate(name) != nil:
+		return "Aggregating"
+	case has(timeFunctions()):
+		return "Temporal"
+	case named("exists isEmpty"):
+		return "Predicate"
+	case named("keys labels nodes range relationships reverse tail") ||
+		strings.HasSuffix(name, "List"):
+		return "List"
+	case has(stringFunctions()) ||
+		named("btrim lower ltrim normalize rtrim toString toStringOrNull upper"):
+		return "String"
+	case named("abs ceil floor isNaN rand round sign"):
+		return "Numeric"
+	case named("e exp log log10 sqrt"):
+		return "Logarithmic"
+	case has(mathFunctions()) && !named("randomUUID timestamp"):
+		return "Trigonometric"
+	}
+	return "Scalar"
 }

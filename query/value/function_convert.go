@@ -2,9 +2,13 @@ package value
 
 import (
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 )
+
+// decimalForm leaves out the other spellings that strconv reads: inf, 1_0, 0x1p2.
+var decimalForm = regexp.MustCompile(`^[+-]?([\d.eE+-]+|NaN|Infinity)$`)
 
 // conversions give null for a string that does not read as what they make.
 func conversions() []Function {
@@ -28,6 +32,8 @@ func toBoolean(_ *Env, args []any) (any, error) {
 	switch v := args[0].(type) {
 	case bool:
 		return v, nil
+	case int64:
+		return v != 0, nil
 	case string:
 		switch strings.ToLower(strings.TrimSpace(v)) {
 		case "true":
@@ -37,23 +43,24 @@ func toBoolean(_ *Env, args []any) (any, error) {
 		}
 		return nil, nil
 	}
-	return nil, badArgument("toBoolean", args[0], "a string or a boolean")
+	return nil, badArgument("toBoolean", args[0], "a string, an integer or a boolean")
 }
 
 func toInteger(_ *Env, args []any) (any, error) {
 	v := args[0]
 	if s, ok := v.(string); ok {
-		s = strings.TrimSpace(s)
 		if n, err := strconv.ParseInt(s, 10, 64); err == nil {
 			return n, nil
 		}
 		f, err := strconv.ParseFloat(s, 64)
-		if err != nil {
+		if err != nil || !decimalForm.MatchString(s) {
 			return nil, nil
 		}
 		v = f
 	}
 	switch v := v.(type) {
+	case bool:
+		return map[bool]int64{true: 1}[v], nil
 	case int64:
 		return v, nil
 	case float64:
@@ -70,7 +77,8 @@ func toFloatValue(_ *Env, args []any) (any, error) {
 	case int64, float64:
 		return ToFloat(v), nil
 	case string:
-		if f, err := strconv.ParseFloat(strings.TrimSpace(v), 64); err == nil {
+		v = strings.TrimSpace(v)
+		if f, err := strconv.ParseFloat(v, 64); err == nil && decimalForm.MatchString(v) {
 			return f, nil
 		}
 		return nil, nil

@@ -3,6 +3,7 @@ package value
 import (
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 )
 
@@ -75,7 +76,7 @@ func round(_ *Env, args []any) (any, error) {
 		return nil, badArgument("round", args[0], aNumber)
 	}
 	x := ToFloat(args[0])
-	if len(args) == 1 {
+	if len(args) == 1 || len(args) == 2 && args[1] == int64(0) {
 		whole := math.Floor(x)
 		if x-whole >= 0.5 {
 			whole++
@@ -92,8 +93,17 @@ func round(_ *Env, args []any) (any, error) {
 		return nil, Errorf(ArgumentError, InvalidArgumentValue, "round takes digits from 0 to 300 and "+
 			"one of UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN, HALF_EVEN")
 	}
-	scale := math.Pow(10, float64(digits))
-	return mode(x*scale) / scale, nil
+	// The point is moved in the decimal text, so that 1.005 is halfway between 1.00 and 1.01.
+	shift := func(x float64, by int64) float64 {
+		mantissa, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', -1, 64), "e")
+		n, _ := strconv.ParseInt(exponent, 10, 64)
+		x, _ = strconv.ParseFloat(fmt.Sprintf("%se%d", mantissa, n+by), 64)
+		return x
+	}
+	if math.IsNaN(x) || math.IsInf(x, 0) || math.IsInf(shift(x, digits), 0) {
+		return x, nil
+	}
+	return shift(mode(shift(x, digits)), -digits), nil
 }
 
 // randomUUID makes a version 4 UUID.

@@ -3,7 +3,6 @@ package value
 import (
 	"math"
 	"strings"
-	"unicode"
 )
 
 const aString = "a string"
@@ -14,11 +13,7 @@ func stringFunctions() []Function {
 		one("toLower", aString, func(s string) any { return strings.ToLower(s) }),
 		one("toUpper", aString, func(s string) any { return strings.ToUpper(s) }),
 		one("trim", aString, func(s string) any { return strings.TrimSpace(s) }),
-		one("lTrim", aString, func(s string) any { return strings.TrimLeftFunc(s, unicode.IsSpace) }),
-		one("rTrim", aString, func(s string) any { return strings.TrimRightFunc(s, unicode.IsSpace) }),
-		{Name: "split", Min: 2, Max: 2, call: ofStrings("split", func(s []string) (any, error) {
-			return listOf(strings.Split(s[0], s[1])), nil
-		})},
+		{Name: "split", Min: 2, Max: 2, call: split},
 		{Name: "replace", Min: 3, Max: 3, call: ofStrings("replace", replace)},
 		{Name: "left", Min: 2, Max: 2, call: cut("left", func(_, n int, _ []int) (int, int) {
 			return 0, n

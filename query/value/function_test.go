@@ -57,8 +57,8 @@ func calls() []call {
 		{"tail", l{list}, l{"b", nil}}, {"tail", l{l{}}, l{}},
 		{"toLower", l{"ÄB"}, "äb"}, {"toUpper", l{"äb"}, "ÄB"},
 		{"toUpper", l{int64(1)}, InvalidArgumentValue},
-		{"trim", l{" a "}, "a"}, {"lTrim", l{" a "}, "a "},
-		{"rTrim", l{" a "}, " a"},
+		{"trim", l{" a "}, "a"}, {"ltrim", l{" a "}, "a "},
+		{"rtrim", l{" a "}, " a"},
 		{"split", l{"a,b", ","}, l{"a", "b"}}, {"split", l{"a", nil}, nil},
 		{"replace", l{"aba", "a", "c"}, "cbc"},
 		{"left", l{"äbc", int64(2)}, "äb"}, {"right", l{"abc", int64(2)}, "bc"},
@@ -69,7 +69,7 @@ func calls() []call {
 		{"toBoolean", l{"TRUE"}, true}, {"toBoolean", l{"tru"}, nil},
 		{"toBoolean", l{1.0}, InvalidArgumentValue},
 		{"toInteger", l{"2.9"}, int64(2)}, {"toInteger", l{-2.9}, int64(-2)}, {"toInteger", l{"x"}, nil},
-		{"toInteger", l{1e300}, nil}, {"toInteger", l{true}, InvalidArgumentValue},
+		{"toInteger", l{1e300}, nil}, {"toInteger", l{true}, int64(1)},
 		{"toFloat", l{int64(2)}, 2.0}, {"toFloat", l{"x"}, nil},
 		{"toFloat", l{l{}}, InvalidArgumentValue},
 		{"abs", l{int64(-2)}, int64(2)}, {"abs", l{-2.5}, 2.5},
@@ -133,12 +133,30 @@ func must(i temporal.Instant, err error) temporal.Instant {
 	return i
 }
 
+func neo4jCalls() []call {
+	mixed := l{"1", 2.5, true, l{}, nil}
+	return []call{
+		{"btrim", l{"xyaxy", "yx"}, "a"}, {"lower", l{"Ä"}, "ä"}, {"upper", l{"ä"}, "Ä"},
+		{"char_length", l{"äö"}, int64(2)}, {"character_length", l{l{}}, InvalidArgumentValue},
+		{"isEmpty", l{m{}}, true}, {"isEmpty", l{int64(0)}, InvalidArgumentValue},
+		{"isNaN", l{math.NaN()}, true}, {"normalize", l{"\u212B"}, "\u00C5"},
+		{"normalize", l{"a", "NF"}, InvalidArgumentValue}, {"nullIf", l{int64(1), 1.0}, nil},
+		{"valueType", l{l{nil, "a"}}, "LIST<STRING> NOT NULL"},
+		{"toBooleanOrNull", l{1.5}, nil}, {"toFloatOrNull", l{true}, nil},
+		{"toIntegerOrNull", l{l{}}, nil}, {"toStringOrNull", l{1e7}, "1.0E7"},
+		{"toBooleanList", l{mixed}, l{nil, nil, true, nil, nil}},
+		{"toFloatList", l{mixed}, l{1.0, 2.5, nil, nil, nil}},
+		{"toIntegerList", l{mixed}, l{int64(1), int64(2), int64(1), nil, nil}},
+		{"toStringList", l{mixed}, l{"1", "2.5", "true", nil, nil}},
+	}
+}
+
 // Every function has a case; a new one without fails here.
 func TestFunctions(t *testing.T) {
 	env := &Env{Random: func() float64 { return 0.25 }, Now: func() int64 { return 1000 },
 		MaxItems: 50, Zones: time.LoadLocation}
 	missing := FunctionNames()
-	for _, c := range append(calls(), timeCalls()...) {
+	for _, c := range slices.Concat(calls(), timeCalls(), neo4jCalls()) {
 		f := FindFunction(strings.ToUpper(c.name))
 		if f == nil || f.Name != c.name {
 			t.Errorf("%s is not found", c.name)

@@ -41,6 +41,9 @@ func currentIn(k temporal.Kind) func(*Env, []any) (any, error) {
 		}
 		i := temporal.New(temporal.DateTime, now(env))
 		m := map[string]any{"datetime": i, "timezone": args[0]}
+		if options, ok := args[0].(map[string]any); ok {
+			m["timezone"] = options["timezone"]
+		}
 		return checkedTime(temporal.FromMap(k, m, env.Zones))
 	}
 }
@@ -54,6 +57,9 @@ func makeInstant(k temporal.Kind) func(*Env, []any) (any, error) {
 		case string:
 			return checkedTime(temporal.Parse(k, v, env.Zones))
 		case map[string]any:
+			if zone, ok := v["timezone"]; ok && len(v) == 1 {
+				return currentIn(k)(env, []any{zone})
+			}
 			return checkedTime(temporal.FromMap(k, v, env.Zones))
 		case temporal.Instant:
 			return checkedTime(temporal.FromMap(k, map[string]any{"datetime": v}, env.Zones))

@@ -49,6 +49,8 @@ func writeText(b *strings.Builder, v any) {
 		writeEdge(b, v)
 	case *Path:
 		writePath(b, v)
+	case float64:
+		b.WriteString(floatText(v))
 	default:
 		s, _ := toText(v)
 		b.WriteString(s)
@@ -131,7 +133,7 @@ func toText(v any) (string, bool) {
 	case int64:
 		return strconv.FormatInt(v, 10), true
 	case float64:
-		return floatText(v), true
+		return floatString(v), true
 	case temporal.Instant:
 		return v.String(), true
 	case temporal.Duration:
@@ -153,4 +155,23 @@ func floatText(f float64) string {
 		return s
 	}
 	return s + ".0"
+}
+
+// floatString writes a float as Neo4j does: with an exponent below 0.001 and from ten million on.
+func floatString(f float64) string {
+	if math.IsInf(f, 0) || math.IsNaN(f) {
+		return floatText(f)
+	}
+	format := byte('f')
+	if size := math.Abs(f); size >= 1e7 || size < 1e-3 && size != 0 {
+		format = 'E'
+	}
+	digits, exponent, scientific := strings.Cut(strconv.FormatFloat(f, format, -1, 64), "E")
+	if !strings.Contains(digits, ".") {
+		digits += ".0"
+	}
+	if n, _ := strconv.Atoi(exponent); scientific {
+		return digits + "E" + strconv.Itoa(n)
+	}
+	return digits
 }

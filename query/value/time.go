@@ -17,17 +17,16 @@ func calculateTime(op string, a, b any) (result any, ok bool, err error) {
 		i, ok := b.(temporal.Instant)
 		return i.Add(x, 1), ok, nil
 	case isDuration && isNumber(b) && op == "*":
-		return scaled(x, ToFloat(b))
+		return scaled(x.Times(b))
 	case isDuration && isNumber(b) && op == "/":
-		return scaled(x, 1/ToFloat(b))
+		return scaled(x.Over(b))
 	case alsoDuration && isNumber(a) && op == "*":
-		return scaled(y, ToFloat(a))
+		return scaled(y.Times(a))
 	}
 	return nil, false, nil
 }
 
-func scaled(d temporal.Duration, by float64) (any, bool, error) {
-	out, err := d.Times(by)
+func scaled(out temporal.Duration, err error) (any, bool, error) {
 	if err != nil {
 		return nil, false, badTime(err)
 	}

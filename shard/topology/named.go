@@ -40,6 +40,9 @@ func SortNamed(list []Named) {
 // tell. False: the index is to be scanned.
 func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.VertexID, ok bool) {
 	text := spec.Value
+	if spec.Index == graph.IndexUser {
+		return v.searchMarked()
+	}
 	if text == "" || len(text) > maxName || strings.IndexByte(text, 0) >= 0 {
 		return nil, nil, false
 	}
@@ -49,7 +52,7 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 	if spec.Match == graph.MatchExact {
 		text += "\x00"
 	}
-	s, names := search{v, text, rarest(text), spec.Kinds}, 0
+	s, names := search{v, text, rarest(text), spec.Kinds, spec.Index == graph.IndexExternal}, 0
 	found = make([][]Named, len(v.parts))
 	var list []candidate
 	for i, p := range v.parts {
@@ -76,6 +79,26 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 		odd = append(odd, v.id(n))
 	}
 	return found, odd, len(odd) <= maxOdd
+}
+
+// searchMarked is Search for what Cypher has changed: only marked and touched vertices can be.
+func (v *View) searchMarked() (found [][]Named, odd []graph.VertexID, ok bool) {
+	var list []candidate
+	for _, p := range v.parts {
+		v.t.mu.RLock()
+		own := p.own
+		v.t.mu.RUnlock()
+		list = v.candidates(list[:0], own, "")
+		for _, c := range list {
+			if c.marked != 0 && len(odd) <= maxOdd {
+				odd = v.odd(odd, c.number)
+			}
+		}
+	}
+	for n := range v.touched {
+		odd = append(odd, v.id(n))
+	}
+	return make([][]Named, len(v.parts)), odd, len(odd) <= maxOdd
 }
 
 // candidate says where to search in a block.
@@ -122,10 +145,11 @@ func (v *View) odd(out []graph.VertexID, n uint32) []graph.VertexID {
 
 // search looks for a text among names.
 type search struct {
-	v     *View
-	text  string
-	rare  int
-	kinds graph.KindSet
+	v        *View
+	text     string
+	rare     int
+	kinds    graph.KindSet
+	external bool // look for the vertices that indexes lack instead
 }
 
 // within appends what some names of a block have.
@@ -141,7 +165,11 @@ func (s *search) within(out []Named, n uint32, from, to int) []Named {
 		low := b.names[b.named[place]+1 : b.named[after]]
 		at = int(b.named[after])
 		_, touched := v.touched[n*blockSize+place]
-		if !touched && !b.apart(place) && indexed(b.kind[place], s.kinds) {
+		wanted := indexed(b.kind[place], s.kinds)
+		if s.external {
+			wanted = b.kind[place].External()
+		}
+		if !touched && !b.apart(place) && wanted {
 			out = append(out, Named{v.ids[n][place], low})
 		}
 	}

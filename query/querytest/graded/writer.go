@@ -2,6 +2,7 @@ package graded
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"math/rand/v2"
 	"time"
@@ -20,7 +21,7 @@ type Writer struct {
 	Engine
 	graph     *memory.Graph
 	functions *value.Env
-	committed byte
+	committed uint32
 	spoil     func(*graph.TxnPart) // plants a mistake
 }
 
@@ -42,16 +43,21 @@ func (w *Writer) Run(text string, params map[string]any) (*tck.Result, error) {
 	if !errors.Is(err, query.ErrWrites) {
 		return &out.Result, failure(err)
 	}
-	w.committed++
-	written, err := env.Write(context.Background(), graph.TxnID{w.committed}, text, params)
+	var written *query.Written
+	if errors.Is(err, query.ErrBatches) {
+		written, err = env.WriteBatches(context.Background(), graph.TxnID{}, text, params,
+			committer{w, env})
+	} else {
+		err = committer{w, env}.Commit(context.Background(), graph.TxnID{},
+			func(env *query.Env, id graph.TxnID) (*graph.TxnPart, error) {
+				if written, err = env.Write(context.Background(), id, text, params); err != nil {
+					return nil, err
+				}
+				return written.Part, nil
+			})
+	}
 	if err != nil {
 		return nil, failure(err)
-	}
-	if w.spoil != nil {
-		w.spoil(written.Part)
-	}
-	if err := w.graph.Commit(written.Part); err != nil {
-		return nil, err
 	}
 	for _, b := range written.Batches {
 		if err := out.Rows(b); err != nil {
@@ -61,6 +67,31 @@ func (w *Writer) Run(text string, params map[string]any) (*tck.Result, error) {
 	out.Columns = written.Columns
 	return &out.Result, nil
 }
+
+// committer commits to the graph of a Writer.
+type committer struct {
+	w   *Writer
+	env *query.Env
+}
+
+// Commit implements query.Committer.
+func (c committer) Commit(_ context.Context, _ graph.TxnID,
+	run func(*query.Env, graph.TxnID) (*graph.TxnPart, error)) error {
+	var id graph.TxnID
+	c.w.committed++
+	binary.LittleEndian.PutUint32(id[:], c.w.committed)
+	part, err := run(c.env, id)
+	if err != nil || len(part.Mutations) == 0 {
+		return err
+	}
+	if c.w.spoil != nil {
+		c.w.spoil(part)
+	}
+	return c.w.graph.Commit(part)
+}
+
+// Latest implements query.Committer.
+func (c committer) Latest(context.Context) (query.Source, error) { return c.w.graph, nil }
 
 func failure(err error) error {
 	if err == nil {

@@ -17,9 +17,11 @@ func (g *Generator) condition(depth int) string {
 	if v == "" {
 		return g.number(1) + " " + compare + " " + g.number(1)
 	}
-	switch g.random.IntN(12) {
+	switch g.random.IntN(14) {
+	case 9, 10:
+		return g.neo4jCondition(v)
 	case 0:
-		return v + g.pick(":A", ":B", ":C", ":A:C")
+		return v + g.pick(":A", ":B", ":C", ":A&C")
 	case 1:
 		return v + g.pick(".n IS NULL", ".s IS NOT NULL")
 	case 2:
@@ -46,6 +48,7 @@ func (g *Generator) number(depth int) string {
 	if depth > 0 && g.chance(3) {
 		a, b := g.number(depth-1), g.number(depth-1)
 		return g.pick("("+a+" + "+b+")", "("+a+" * "+b+")", "coalesce("+a+", "+b+")", "abs("+a+")",
+			"nullIf("+a+", "+b+")",
 			"CASE WHEN "+a+" > "+b+" THEN "+a+" ELSE 0 END")
 	}
 	if v, ok := g.variable(vertex); ok && !g.chance(3) {

@@ -23,7 +23,10 @@ func (g *Generator) vertex() string {
 	if g.chance(10) {
 		return "(" + name + " {n: " + g.pick("0", "1", "2") + "})"
 	}
-	return "(" + name + g.pick("", "", "", "", "", ":A", ":A:B", ":A|C", ":!B") + ")"
+	if g.chance(12) {
+		return "(" + name + g.pick(" WHERE "+name+".n > 0", ":$('A')", ":$any(['B', 'C'])", " IS B") + ")"
+	}
+	return "(" + name + g.pick("", "", "", "", "", ":A", ":A&B", ":A|C", ":!B") + ")"
 }
 
 // call writes a subquery that runs for each row.
@@ -36,7 +39,7 @@ func (g *Generator) call() string {
 		"RETURN %[1]s.n AS %[2]s UNION MATCH (%[1]s)-->(i) RETURN i.n AS %[2]s")
 	out := fmt.Sprintf("CALL (%[1]s) { "+body+" } ", v, fmt.Sprintf("x%d", g.names+1))
 	g.name(number)
-	return out
+	return g.pick("", "", "OPTIONAL ") + out
 }
 
 // repeated writes a match of a repeated path, or of a shortest one.

@@ -62,9 +62,12 @@ func (g *Generator) Graph() string {
 func (g *Generator) Query() Query {
 	g.vars = [kinds][]string{}
 	if g.chance(25) { // has a step of its own
-		return Query{"MATCH (a" + g.pick("", ":A:B", " {n: 1}", ":C {n: 2}") + ")" +
+		return Query{"MATCH (a" + g.pick("", ":A&B", " {n: 1}", ":C {n: 2}") + ")" +
 			g.pick("-[*1..3]->", "<-[:T*0..2]-", "-[:T*1..4]->") + "(b)",
 			g.pick("true", "a <> b", "b <> a"), "RETURN count(DISTINCT b) AS n"}
+	}
+	if g.chance(6) {
+		return []func() Query{g.reach, g.reach, g.shortest, g.join}[g.random.IntN(4)]()
 	}
 	q := Query{Match: "MATCH " + g.pattern()}
 	if g.chance(3) {

@@ -44,6 +44,7 @@ func (g *Generator) change() string {
 		fmt.Sprintf("SET %s = {n: %d}", v, n),
 		fmt.Sprintf("SET %s:C REMOVE %s:A", v, v),
 		"REMOVE "+v+".s",
+		fmt.Sprintf("FOREACH (i IN [1, %d] | SET %s['n'] = i SET %s:$('B'))", n, v, v),
 		fmt.Sprintf("CREATE (:B {n: %d})-[:U {w: %d}]->(%s)", n, n, v),
 		fmt.Sprintf("CREATE (%s)-[:T]->(:A), (:C)", v),
 		fmt.Sprintf("MERGE (%s)-[:U]->(%s)", v, u),

@@ -49,6 +49,12 @@ func (x *run) call(c *ast.Call, t table) (table, error) {
 				out = append(out, joined)
 			}
 		}
+		if c.Optional && len(out) == 0 {
+			for _, y := range yields {
+				r = r.with(y.as, nil)
+			}
+			return []row{r}, nil
+		}
 		return out, nil
 	})
 }

@@ -12,6 +12,24 @@ func (x *run) compound(e ast.Expr, s scope) (any, error) {
 		return x.listComp(e, s)
 	case *ast.Quantifier:
 		return x.quantifier(e, s)
+	case *ast.Operand:
+		return s.operand, nil
+	case *ast.IsTyped:
+		v, err := x.eval(e.X, s)
+		if err != nil {
+			return nil, err
+		}
+		return value.TypeTest(e, "").Call(nil, []any{v})
+	case *ast.MapProjection:
+		args := []ast.Expr{e.Of, e.Map}
+		if e.All {
+			args = append(args, &ast.Func{Name: ast.Name{Text: "properties"}, Args: args[:1]})
+		}
+		values, err := x.evalAll(args, s)
+		if err != nil {
+			return nil, err
+		}
+		return value.MapProjection.Call(nil, values)
 	case *ast.Reduce:
 		return x.reduce(e, s)
 	case *ast.PatternComp:
@@ -19,7 +37,7 @@ func (x *run) compound(e ast.Expr, s scope) (any, error) {
 	case *ast.Pattern:
 		return x.pattern(e, s)
 	case *ast.Subquery:
-		t, err := x.statement(e.Body, tableOf(s.row))
+		t, err := x.statement(e.Body, table{rows: []row{s.row}, kept: s.row})
 		switch e.Kind {
 		case ast.ExistsIn:
 			return len(t.rows) > 0, err

@@ -17,7 +17,7 @@
 //	R1  AND and OR do not look at the right side if the left one decides.
 //	R2  A clause sees all that the clauses before it changed, for all rows. Only MERGE also sees what
 //	    it did for earlier rows.
-//	R3  A path search (SHORTEST, shortestPath) chooses among all paths that the pattern allows; WHERE
-//	    comes after that.
+//	R3  SHORTEST chooses among all paths that the pattern allows, and WHERE comes after that.
+//	    shortestPath and allShortestPaths choose among those that meet the WHERE.
 //	R4  A query that fails changes nothing.
 package reference

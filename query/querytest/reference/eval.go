@@ -9,6 +9,7 @@ import (
 type scope struct {
 	row     row
 	group   *group         // for aggregates; nil where there are none
+	operand any            // the subject of the CASE around
 	columns map[string]any // values of expressions by their text, after a projection
 }
 
@@ -218,11 +219,16 @@ func (x *run) cases(e *ast.Case, s scope) (any, error) {
 		}
 	}
 	for _, w := range e.Whens {
-		v, err := x.eval(w.Cond, s)
+		test := s
+		test.operand = subject
+		if w.Test { // WHEN x stands for a comparison, not for a column x
+			test.columns = nil
+		}
+		v, err := x.eval(w.Cond, test)
 		if err != nil {
 			return nil, err
 		}
-		if e.Subject != nil {
+		if e.Subject != nil && !w.Test {
 			v = value.Equal(subject, v)
 		}
 		if v == true {
@@ -259,7 +265,11 @@ func (x *run) access(e ast.Expr, s scope) (any, error) {
 	case *ast.Slice:
 		return x.slice(e, v, s)
 	case *ast.HasLabels:
-		return labelled(e, v)
+		labels, err := x.static(&e.Labels, s)
+		if err != nil {
+			return nil, err
+		}
+		return labelled(&ast.HasLabels{Labels: labels}, v)
 	}
 	return (v == nil) != e.(*ast.IsNull).Not, nil
 }

@@ -1,6 +1,7 @@
 package reference
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/query/ast"
@@ -29,6 +30,19 @@ func (x *run) match(c *ast.Match, t table) (table, error) {
 func (x *run) matches(paths []ast.Path, where ast.Expr, r row) ([]row, error) {
 	var out []row
 	s := &search{run: x}
+	var legacy []ast.Path // they choose when WHERE has been applied (R3)
+	paths = slices.Clone(paths)
+	for i := range paths {
+		if p := &paths[i]; p.Search == ast.ShortestPath || p.Search == ast.AllShortestPaths {
+			legacy, p.Search = append(legacy, *p), ast.AllPaths
+			if !p.Var.Present() {
+				legacy[len(legacy)-1].Var.Text = fmt.Sprint(" path", paths[i].Span.Start)
+			}
+		}
+		if !paths[i].Var.Present() { // so that rows tell apart what has no name
+			paths[i].Var.Text = fmt.Sprint(" path", paths[i].Span.Start)
+		}
+	}
 	err := s.paths(paths, r, func(r row) error {
 		ok, err := x.holds(where, scope{row: r})
 		if ok {
@@ -36,6 +50,14 @@ func (x *run) matches(paths []ast.Path, where ast.Expr, r row) ([]row, error) {
 		}
 		return err
 	})
+	for i := range legacy {
+		out = shortestRows(&legacy[i], out)
+	}
+	for _, r := range out {
+		for i := range paths {
+			delete(r, fmt.Sprint(" path", paths[i].Span.Start))
+		}
+	}
 	return out, err
 }
 
@@ -55,6 +77,7 @@ type search struct {
 type condition struct {
 	wanted     ast.Expr
 	properties map[string]any
+	where      bool // wanted is the WHERE inside a pattern instead
 }
 
 func (s *search) paths(paths []ast.Path, r row, found func(row) error) error {
@@ -62,7 +85,11 @@ func (s *search) paths(paths []ast.Path, r row, found func(row) error) error {
 		return s.path(&paths[0], r, func(r row) error { return s.paths(paths[1:], r, found) })
 	}
 	for _, c := range s.later {
-		ok, err := s.carries(c.properties, c.wanted, r)
+		check := func() (bool, error) { return s.carries(c.properties, c.wanted, r) }
+		if c.where {
+			check = func() (bool, error) { return s.holds(c.wanted, scope{row: r}) }
+		}
+		ok, err := check()
 		if !ok || err != nil {
 			return err
 		}
@@ -78,6 +105,9 @@ func (s *search) path(p *ast.Path, r row, found func(row) error) error {
 	if p.Search != ast.AllPaths {
 		return s.shortest(p, r, named)
 	}
+	before := s.later
+	s.later = append(slices.Clip(s.later), condition{wanted: p.Where, where: true})
+	defer func() { s.later = before }()
 	return s.anyPath(p, r, named)
 }
 
@@ -117,8 +147,12 @@ func end(w *value.Path) *value.Vertex { return w.Vertices[len(w.Vertices)-1] }
 
 // edge tries every edge as the next of the path. It does not bind the pattern's variable.
 func (s *search) edge(p *ast.EdgePattern, r row, w *value.Path, found laid) error {
+	types, err := s.static(&p.Types, scope{row: r})
+	if err != nil {
+		return err
+	}
 	for _, e := range s.graph.edges {
-		if slices.Contains(s.used, e) || !hasLabels(&p.Types, []string{e.Type}) {
+		if slices.Contains(s.used, e) || !hasLabels(&types, []string{e.Type}) {
 			continue
 		}
 		to := across(e, end(w), p.Direction)
@@ -150,8 +184,8 @@ func across(e *value.Edge, v *value.Vertex, d ast.Direction) *value.Vertex {
 
 // vertex checks one vertex against its pattern.
 func (s *search) vertex(p *ast.VertexPattern, v *value.Vertex, r row, found func(row) error) error {
-	if !hasLabels(&p.Labels, v.Labels) {
-		return nil
+	if labels, err := s.static(&p.Labels, scope{row: r}); err != nil || !hasLabels(&labels, v.Labels) {
+		return err
 	}
 	return s.bind(p.Var, v, r, func(r row) error {
 		return s.properties(v.Properties, p.Props, r, func() error { return found(r) })
@@ -177,7 +211,7 @@ func (s *search) bind(name ast.Name, v any, r row, found func(row) error) error 
 // when the whole pattern is laid.
 func (s *search) properties(have map[string]any, wanted ast.Expr, r row, found func() error) error {
 	if !known(wanted, r) {
-		s.later = append(s.later, condition{wanted, have})
+		s.later = append(s.later, condition{wanted: wanted, properties: have})
 		err := found()
 		s.later = s.later[:len(s.later)-1]
 		return err
@@ -217,6 +251,23 @@ func (x *run) carries(have map[string]any, wanted ast.Expr, r row) (bool, error)
 		ok = ok && value.Equal(have[k], want) == true
 	}
 	return ok, nil
+}
+
+// static computes the dynamic parts of labels or types.
+func (x *run) static(l *ast.Labels, s scope) (ast.Labels, error) {
+	return value.StaticLabels(l, func(e ast.Expr) (any, error) { return x.eval(e, s) })
+}
+
+// labelList computes the labels that CREATE, SET or REMOVE names.
+func (x *run) labelList(l *ast.Labels, r row) ([]string, error) {
+	names, dynamic, _ := l.List()
+	values, err := x.evalAll(dynamic, scope{row: r})
+	for i := 0; err == nil && i < len(values); i++ {
+		var more []string
+		more, err = value.LabelNames(values[i])
+		names = append(names, more...)
+	}
+	return names, err
 }
 
 // hasLabels judges a label expression on the labels of a vertex or the type of an edge.

@@ -1,6 +1,7 @@
 package reference
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/query/ast"
@@ -111,6 +112,13 @@ func (s *search) shortest(p *ast.Path, r row, found laid) error {
 	var keys []string
 	byEnds := map[string][]candidate{}
 	err := s.anyPath(p, r, func(r row, w *value.Path) error {
+		inner := scope{row: r}
+		if p.Var.Present() {
+			inner = inner.with(p.Var.Text, w)
+		}
+		if ok, err := s.holds(p.Where, inner); !ok || err != nil {
+			return err
+		}
 		key := value.Key(w.Vertices[0], end(w))
 		if byEnds[key] == nil {
 			keys = append(keys, key)
@@ -159,4 +167,26 @@ func choose(p *ast.Path, all []candidate) []candidate {
 		}
 	}
 	return all
+}
+
+// shortestRows keeps, of the rows that differ only in the path p, those that its search wants.
+func shortestRows(p *ast.Path, rows []row) (out []row) {
+	var keys []string
+	groups := map[string][]candidate{}
+	for _, r := range rows {
+		path, rest := r[p.Var.Text].(*value.Path), maps.Clone(r)
+		delete(rest, p.Var.Text)
+		delete(rest, p.Hops[0].Edge.Var.Text)
+		key := value.Key(map[string]any(rest), path.Vertices[0], end(path))
+		if groups[key] == nil {
+			keys = append(keys, key)
+		}
+		groups[key] = append(groups[key], candidate{row: r, path: path})
+	}
+	for _, key := range keys {
+		for _, c := range choose(p, groups[key]) {
+			out = append(out, c.row)
+		}
+	}
+	return out
 }

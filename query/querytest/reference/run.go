@@ -29,6 +29,7 @@ func (r row) with(name string, v any) row {
 type table struct {
 	names    []string // the variables; after RETURN the columns in their order
 	rows     []row
+	kept     row  // variables around a subquery, which no projection in it drops
 	returned bool // the last clause was a RETURN, or a CALL that stands alone
 }
 
@@ -77,6 +78,14 @@ func (x *run) part(p *ast.Part, t table) (table, error) {
 			next.names = x.columns(call)
 			next.returned = len(next.names) > 0
 		}
+		for name, v := range t.kept {
+			for i, r := range next.rows {
+				if _, has := r[name]; !has {
+					next.rows[i] = r.with(name, v)
+				}
+			}
+		}
+		next.kept = t.kept
 		t = next
 	}
 	return t, nil
@@ -96,6 +105,8 @@ func (x *run) clause(c ast.Clause, t table) (table, error) {
 		return out, err
 	case *ast.Call:
 		return x.call(c, t)
+	case *ast.Finish:
+		return table{}, nil
 	case *ast.CallQuery:
 		return x.callQuery(c, t)
 	}
@@ -137,6 +148,10 @@ func (x *run) unwind(c *ast.Unwind, t table) (table, error) {
 // callQuery runs a subquery for each row and joins what it returns to the row. A subquery that
 // returns nothing leaves the rows as they are.
 func (x *run) callQuery(c *ast.CallQuery, t table) (table, error) {
+	if c.Batches != nil {
+		return table{}, value.Errorf(value.Unsupported, value.NotOffered,
+			"IN TRANSACTIONS is not offered")
+	}
 	names, err := x.returnedNames(c, t)
 	if err != nil {
 		return table{}, err
@@ -145,6 +160,9 @@ func (x *run) callQuery(c *ast.CallQuery, t table) (table, error) {
 		result, err := x.body(c, tableOf(r))
 		if err != nil || !result.returned {
 			return []row{r}, err
+		}
+		if c.Optional && len(result.rows) == 0 {
+			result.rows = []row{{}}
 		}
 		var out []row
 		for _, inner := range result.rows {
@@ -185,7 +203,12 @@ func (x *run) body(c *ast.CallQuery, outer table) (table, error) {
 			for _, name := range in.names {
 				inner[name] = r[name]
 			}
-			in.rows = append(in.rows, inner)
+			if in.rows = append(in.rows, inner); c.Scoped {
+				in.kept = inner
+			}
+		}
+		if c.Scoped {
+			in.names = nil // a star does not stand for them
 		}
 		return in
 	})

@@ -17,7 +17,9 @@ func (x *run) set(items []ast.SetItem, r row) error {
 		case *ast.HasLabels:
 			err = x.changeLabels(target, r, setLabels)
 		case *ast.Property:
-			err = x.setProperty(target, it.Value, r)
+			err = x.setProperty(target.Of, &ast.String{Value: target.Key.Text}, it.Value, r)
+		case *ast.Index:
+			err = x.setProperty(target.Of, target.Key, it.Value, r)
 		default:
 			err = x.setAll(it, r)
 		}
@@ -28,12 +30,16 @@ func (x *run) set(items []ast.SetItem, r row) error {
 	return nil
 }
 
-func (x *run) setProperty(target *ast.Property, to ast.Expr, r row) error {
-	of, err := x.eval(target.Of, scope{row: r})
+func (x *run) setProperty(target, key, to ast.Expr, r row) error {
+	of, err := x.eval(target, scope{row: r})
 	if err != nil || of == nil {
 		return err
 	}
-	v, err := x.eval(to, scope{row: r})
+	v, err := x.evalAll([]ast.Expr{key, to}, scope{row: r})
+	if err != nil {
+		return err
+	}
+	name, err := value.PropertyKey(v[0])
 	if err != nil {
 		return err
 	}
@@ -41,7 +47,7 @@ func (x *run) setProperty(target *ast.Property, to ast.Expr, r row) error {
 	if err != nil {
 		return err
 	}
-	return assign(props, map[string]any{target.Key.Text: v})
+	return assign(props, map[string]any{name: v[1]})
 }
 
 // setAll is v = value and v += value.
@@ -75,7 +81,9 @@ func (x *run) removeItems(items []ast.Expr, r row) error {
 		var err error
 		switch it := it.(type) {
 		case *ast.Property:
-			err = x.setProperty(it, &ast.Null{}, r)
+			err = x.setProperty(it.Of, &ast.String{Value: it.Key.Text}, &ast.Null{}, r)
+		case *ast.Index:
+			err = x.setProperty(it.Of, it.Key, &ast.Null{}, r)
 		case *ast.HasLabels:
 			err = x.changeLabels(it, r, func(v *value.Vertex, labels []string) {
 				v.Labels = slices.DeleteFunc(v.Labels, func(l string) bool {
@@ -100,9 +108,9 @@ func (x *run) changeLabels(e *ast.HasLabels, r row, change func(*value.Vertex, [
 		return value.Errorf(value.TypeError, value.InvalidArgumentType,
 			"only nodes have labels that can be changed, not %s", value.KindOf(v))
 	}
-	names, _ := e.Labels.Names(ast.LabelAnd)
-	change(vertex, texts(names))
-	return nil
+	names, err := x.labelList(&e.Labels, r)
+	change(vertex, names)
+	return err
 }
 
 // stored is the map in which the graph keeps the properties of a vertex or an edge.

@@ -68,8 +68,11 @@ func (x *run) createVertex(p *ast.VertexPattern, r row) (*value.Vertex, row, err
 	if err != nil {
 		return nil, nil, err
 	}
-	labels, _ := p.Labels.Names(ast.LabelAnd)
-	v := x.graph.addVertex(texts(labels), props)
+	labels, err := x.labelList(&p.Labels, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	v := x.graph.addVertex(labels, props)
 	if p.Var.Present() {
 		r = r.with(p.Var.Text, v)
 	}
@@ -91,21 +94,20 @@ func (x *run) createHop(h *ast.Hop, w *value.Path, r row) (row, error) {
 	if h.Edge.Direction == ast.In {
 		from, to = to, from
 	}
-	types, _ := h.Edge.Types.Names(ast.LabelIs)
-	e := x.graph.addEdge(from, types[0].Text, to, props)
+	types, err := x.labelList(&h.Edge.Types, r)
+	if err != nil {
+		return nil, err
+	}
+	kind, err := value.EdgeType(types)
+	if err != nil {
+		return nil, err
+	}
+	e := x.graph.addEdge(from, kind, to, props)
 	w.Edges = append(w.Edges, e)
 	if h.Edge.Var.Present() {
 		r = r.with(h.Edge.Var.Text, e)
 	}
 	return r, nil
-}
-
-func texts(names []ast.Name) []string {
-	var out []string
-	for _, n := range names {
-		out = append(out, n.Text)
-	}
-	return out
 }
 
 // newProperties computes the map of a pattern; nulls are not stored.

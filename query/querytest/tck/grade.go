@@ -188,7 +188,8 @@ func (g *grader) failure(kind, phase, detail string) error {
 	if !errors.As(g.err, &f) {
 		return g.err
 	}
-	if f.Type != kind || f.Detail != detail || (phase != "any time" && f.Phase != phase) {
+	if f.Type != kind || (detail != "*" && f.Detail != detail) ||
+		(phase != "any time" && f.Phase != phase) {
 		return fmt.Errorf("the error is another one: %w", f)
 	}
 	return g.effects(nil)

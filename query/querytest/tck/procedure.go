@@ -7,7 +7,8 @@ import (
 )
 
 // procedureStep is "there exists a procedure name(in :: TYPE?, ...) :: (out :: TYPE?, ...):".
-var procedureStep = regexp.MustCompile(`^there exists a procedure ([\w.]+)\((.*?)\) :: \((.*)\):$`)
+var procedureStep = regexp.MustCompile(
+	`^there exists a procedure ([\w.]+)\((.*?)\) :: \((.*)\) ?:$`)
 
 // procedures reads the procedures that a scenario defines.
 func (s *Scenario) procedures() ([]Procedure, error) {

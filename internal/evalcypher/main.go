@@ -1,0 +1,135 @@
+// Command evalcypher runs random queries, testdata/recipes.txt and the examples of docs/cypher.md
+// on the engine and on an embedded Neo4j 5, and compares the rows. `make eval-cypher` runs it.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/codegraphdb/codegraph/query/querytest/random"
+)
+
+const testdata = "internal/evalcypher/testdata/"
+
+func main() {
+	e := &eval{neo4j: neo4j{source: testdata + "Runner.java"}}
+	flag.StringVar(&e.neo4j.dir, "dir", ".inputs/neo4j",
+		"has Neo4j's class path, and keeps its answers")
+	queries := flag.Int("queries", 10_000, "random queries")
+	seed := flag.Uint64("seed", 1, "of the random queries")
+	flag.BoolVar(&e.record, "record", false, "write Neo4j's answers into recipes.txt")
+	flag.Parse()
+	err := e.recipes()
+	if err == nil {
+		err = e.random(*seed, *queries)
+	}
+	if err = errors.Join(err, e.neo4j.stop()); err != nil {
+		fmt.Fprintln(os.Stderr, "evalcypher:", err)
+		os.Exit(2)
+	}
+	if e.failed {
+		os.Exit(1)
+	}
+}
+
+type eval struct {
+	neo4j  neo4j
+	record bool
+	failed bool
+}
+
+// tally counts statements by how their answers compare.
+type tally struct{ all, withRows, errors, documented, different int }
+
+func (e *eval) report(what string, t *tally) {
+	fmt.Printf("%s: %d statements, %d agree (%d with rows, %d as errors), "+
+		"%d differ as documented, %d differ otherwise\n", what, t.all, t.all-t.documented-t.different,
+		t.withRows, t.errors, t.documented, t.different)
+	e.failed = e.failed || t.different > 0
+}
+
+// compare runs a script on both sides and returns Neo4j's answers. Known says whether our answer to
+// statement i is a documented difference.
+func (e *eval) compare(t *tally, statements []string, known func(i int, got, want string) bool) (
+	[]string, error) {
+	want, err := e.neo4j.answers(statements)
+	if err != nil {
+		return nil, err
+	}
+	got, err := ours(statements)
+	for i := range got {
+		switch t.all++; {
+		case agree(got[i], want[i]) && strings.HasPrefix(got[i], errorPrefix):
+			t.errors++
+		case got[i] == want[i] && got[i] != "no rows":
+			t.withRows++
+		case got[i] == want[i]:
+		case known(i, got[i], want[i]):
+			t.documented++
+		default:
+			t.different++
+			fmt.Printf("after %s\n%s\n%s%s\n%s%s\n\n", statements[0], statements[i], neo4jMark, want[i],
+				oursMark, got[i])
+		}
+	}
+	return want, err
+}
+
+func (e *eval) recipes() error {
+	all, err := readRecipes(testdata + "recipes.txt")
+	if err != nil {
+		return err
+	}
+	var t tally
+	for _, s := range all {
+		known := func(i int, got, _ string) bool { return agree(got, s.ours[i]) }
+		if s.neo4j, err = e.compare(&t, s.statements, known); err != nil {
+			return err
+		}
+	}
+	manual, err := manualScript("docs/cypher.md")
+	if err == nil {
+		_, err = e.compare(&t, manual, func(int, string, string) bool { return false })
+	}
+	if e.report("recipes", &t); err != nil || !e.record {
+		return err
+	}
+	return writeRecipes(testdata+"recipes.txt", all)
+}
+
+// neo4jRefusals are errors of Neo4j for queries that docs/cypher.md says we answer: one by design,
+// and the internal errors of its planner.
+var neo4jRefusals = []string{
+	"The shortest path algorithm does not work when the start and end nodes are the same",
+	"cannot be cast to class org.neo4j.cypher.internal",
+}
+
+// random runs, on each of many graphs, queries that read and then some that write.
+func (e *eval) random(seed uint64, queries int) error {
+	const reads, writes = 46, 4
+	var t tally
+	for n := uint64(0); t.all-int(n) < queries; n++ {
+		g := random.New(rand.New(rand.NewPCG(seed, n)))
+		statements := []string{g.Graph()}
+		for range reads {
+			statements = append(statements, g.Query().String())
+		}
+		for range writes {
+			statements = append(statements, g.Statement())
+		}
+		_, err := e.compare(&t, statements, func(_ int, _, want string) bool {
+			return slices.ContainsFunc(neo4jRefusals,
+				func(s string) bool { return strings.Contains(want, s) })
+		})
+		if err != nil {
+			return err
+		}
+	}
+	e.report("random", &t)
+	return nil
+}
