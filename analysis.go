@@ -2,11 +2,15 @@ package codegraph
 
 import (
 	"context"
+	"slices"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
+	ingestv1 "github.com/codegraphdb/codegraph/api/codegraph/ingest/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/changeset"
 )
 
 // FindDeadCode lists definitions that no entry point, endpoint, test or exported API reaches.
@@ -49,6 +53,35 @@ func (c *Client) DiffRevisions(ctx context.Context, req *queryv1.DiffRevisionsRe
 func (c *Client) CheckChange(ctx context.Context, req *queryv1.CheckChangeRequest) (
 	*queryv1.CheckChangeResponse, error) {
 	return analyze(ctx, c, queryv1.AnalysisServiceClient.CheckChange, req)
+}
+
+// NewChangedFile describes an added or edited file for CheckChange.
+func NewChangedFile(facts *graph.OwnerFacts, source []byte) *queryv1.ChangedFile {
+	return &queryv1.ChangedFile{Path: facts.Path, Facts: changeset.Encode(facts),
+		Source: slices.Clone(source)}
+}
+
+// ContentHashes returns the OwnerFacts.ContentHash of each file of a repository at a timestamp, by
+// path. Comparing them with a working tree finds the files for CheckChange.
+func (c *Client) ContentHashes(ctx context.Context, repo graph.RepoID, at graph.Timestamp) (
+	map[string][16]byte, error) {
+	b, err := c.loadBase(ctx, &ingestv1.BaseRequest{RepoId: uint64(repo), Timestamp: uint64(at)})
+	if err != nil {
+		return nil, err
+	}
+	hashes := map[string][16]byte{}
+	for owner, rows := range b.owners {
+		graph.SortRows(rows)
+		head, err := graph.HeaderOf(rows[0])
+		if err != nil {
+			return nil, err
+		}
+		if head.Status != graph.StatusNone &&
+			owner == graph.OwnerOf(repo, graph.SourceTreeSitter, head.Path) {
+			hashes[head.Path] = head.ContentHash
+		}
+	}
+	return hashes, nil
 }
 
 // PlanRefactoring plans the renaming, deletion, move or new signature of a symbol.

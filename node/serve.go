@@ -53,6 +53,8 @@ func (n *Node) serve() {
 	ingestv1.RegisterEmbeddingServiceServer(n.servers.client, &embeddingServer{node: n})
 	queryv1.RegisterSearchServiceServer(n.servers.client,
 		&queries.SearchServer{Queries: n.servers.queries})
+	queryv1.RegisterAnalysisServiceServer(n.servers.client,
+		&queries.AnalysisServer{Queries: n.servers.queries})
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})

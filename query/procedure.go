@@ -22,7 +22,7 @@ type builtin struct {
 var builtins = func() map[string]*builtin {
 	out := map[string]*builtin{}
 	for _, b := range slices.Concat(showProcedures(), surveyProcedures(),
-		schemaProcedures(), codeProcedures(), searchProcedures()) {
+		schemaProcedures(), codeProcedures(), searchProcedures(), analysisProcedures()) {
 		out[b.Name], signatures[b.Name] = &b, &b.Procedure
 	}
 	return out

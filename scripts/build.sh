@@ -18,7 +18,8 @@ fi
 cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcontextprotocol}
 	github.com/{segmentio/encoding,google/jsonschema-go,minio/minio-go,cockroachdb/errors}
 	github.com/hashicorp/{memberlist,go-sockaddr} github.com/grpc-ecosystem go.opentelemetry.io
-	gopkg.in go.yaml.in github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin})
+	gopkg.in go.yaml.in github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin}
+	github.com/codegraphdb/codegraph/query/analysis)
 gcflags=()
 for module in "${cold[@]}"; do gcflags+=("-gcflags=$module/...=-l"); done
 

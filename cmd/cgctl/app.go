@@ -87,9 +87,9 @@ func (a *app) command() *cobra.Command {
 		SilenceErrors: true, SilenceUsage: true,
 		Version: version,
 		Example: "  cgctl dev up\n  cgctl ingest .\n  cgctl callers Store.Put",
-		PersistentPreRunE: func(*cobra.Command, []string) (err error) {
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) (err error) {
 			a.ran = true
-			if err := checkOutput(a.flags.output); err != nil {
+			if err := a.checkFormat(cmd); err != nil {
 				return err
 			}
 			a.config, err = loadConfig(configPath(a.env))
@@ -111,11 +111,14 @@ func (a *app) command() *cobra.Command {
 	f.Var((*durationFlag)(&a.flags.timeout), "timeout",
 		"time limit, such as 30s or 5m (default: the server's limit)")
 	root.AddGroup(&cobra.Group{ID: "ask", Title: "Query:"},
+		&cobra.Group{ID: "analyze", Title: "Analyze:"},
 		&cobra.Group{ID: "fill", Title: "Load:"},
 		&cobra.Group{ID: "cluster", Title: "Manage the cluster:"})
 	a.addGroup(root, "ask", a.queryCommand(), a.shellCommand(), a.explainCommand(),
 		a.symbolCommand(), a.searchCommand(), a.similarCommand(), a.callersCommand(),
 		a.calleesCommand(), a.neighborsCommand(), a.impactCommand(), a.pathCommand(), a.mcpCommand())
+	a.addGroup(root, "analyze", a.analyzeCommand(), a.diffCommand(), a.checkCommand(),
+		a.planCommand())
 	a.addGroup(root, "fill", a.ingestCommand(), a.watchCommand(), a.repoCommand(), a.modelCommand())
 	a.addGroup(root, "cluster", a.statusCommand(), a.nodeCommand(), a.shardCommand(),
 		a.rebalanceCommand(), a.doctorCommand(), a.backupCommand(), a.restoreCommand(),

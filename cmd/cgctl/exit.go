@@ -21,6 +21,7 @@ const (
 	exitUnavailable = 5 // or timed out: a retry may help
 	exitPartial     = 6
 	exitRefused     = 7 // conflict, precondition, bound
+	exitPolicy      = 8 // a rule of `cgctl check` failed or was not evaluated
 	exitInterrupted = 130
 )
 
@@ -35,6 +36,9 @@ var errPartial = errors.New("partial answer")
 
 // errNothing ends a command that was answered "there is none" and said so.
 var errNothing = errors.New("nothing found")
+
+// errPolicy ends a check whose report says why it did not pass.
+var errPolicy = errors.New("policy violated")
 
 var exitOf = map[graph.ErrorKind]int{
 	graph.KindInvalid:      exitUsage,
@@ -61,6 +65,8 @@ func (a *app) finish(ctx context.Context, err error) int {
 		return exitOK
 	case errors.Is(err, errPartial):
 		return exitPartial
+	case errors.Is(err, errPolicy):
+		return exitPolicy
 	case errors.Is(err, errNothing):
 		return exitNotFound
 	case ctx.Err() != nil:

@@ -3,39 +3,11 @@
 package main
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/codegraphdb/codegraph/internal/localcluster"
 )
-
-// startRealNode starts the codegraphd in CODEGRAPH_BIN and returns its client address.
-func startRealNode(t *testing.T) string {
-	t.Helper()
-	c, err := localcluster.New(filepath.Join(t.TempDir(), "cluster"), localcluster.Options{Nodes: 1,
-		Name: "test", Insecure: true, Binary: filepath.Join(os.Getenv("CODEGRAPH_BIN"), "codegraphd")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if _, err := c.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	if err = c.Start(); err == nil {
-		err = c.WaitReady(ctx)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c.Addresses()[0]
-}
 
 // The queries for the server share no word with the code, so only its model can connect them.
 func TestRealModelChange(t *testing.T) {

@@ -30,6 +30,7 @@ const layers = `
 0 |                                       < graph/wire
 0 | graph/camel graph/wire                < graph
 0 | graph                                 < graph/moment
+0 | graph                                 < internal/changeset
 0 | graph graph/wire                      < graph/statistics
 0 |                                       < vector/kernel
 0 | vector/kernel                         < vector
@@ -61,7 +62,9 @@ const layers = `
     < query/exec
 2 | graph graph/camel graph/moment graph/statistics query/ast query/parse query/check query/value
     query/draft query/plan query/read query/fragment query/exec graph/document vector
-    internal/shardsearch query/search < query
+    internal/shardsearch query/search query/analysis < query
+2 | graph graph/document internal/changeset internal/shardsearch query/read query/search
+    < query/analysis
 2 | graph query/value                     < query/querytest/tck
 2 |                                       < query/querytest/random
 2 | graph query/ast query/parse query/check query/value query/querytest/tck
@@ -120,10 +123,11 @@ const layers = `
 3 | graph graph/wire api/... query internal/shardsearch < node/reads
 3 | graph graph/statistics api/... cluster query shard shard/mvcc shard/topology node/views
     < node/shape
-3 | graph query query/parse query/temporal query/value api/... < node/wire
+3 | graph query query/parse query/temporal query/value api/... query/analysis < node/wire
 3 | graph                                 < node/admission
 3 | graph graph/moment graph/statistics query query/ast query/parse query/check api api/...
-    node/admission node/wire node/txns internal/shardsearch query/search node/auth < node/queries
+    node/admission node/wire node/txns internal/shardsearch query/search node/auth query/analysis
+    < node/queries
 3 | graph raftlog shard/fetch             < node/checkpoints
 3 | graph api api/... shard raftlog cluster node/transport node/datadir node/checkpoints
     < node/group
@@ -143,7 +147,8 @@ const layers = `
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
     node/backups node/auth internal/certs node/tracing cluster/jobs < node
-3 | graph api api/... graph/document embed internal/vectorize internal/certs < codegraph
+3 | graph api api/... graph/document embed internal/vectorize internal/certs internal/changeset
+    < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
@@ -181,11 +186,14 @@ const layers = `
     ingest/checkout codegraph gateway < cmd/codegraphd
 5 | graph internal/safetext               < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
+5 | graph api/... internal/shardsearch    < cmd/cgctl/policy
+5 | api/... internal/safetext             < cmd/cgctl/report
+5 | graph api/...                         < cmd/cgctl/patch
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
     cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
     backup/store cmd/cgctl/rollout internal/certs internal/safetext internal/render
-    gateway/tools < cmd/cgctl
+    gateway/tools cmd/cgctl/policy cmd/cgctl/report cmd/cgctl/patch < cmd/cgctl
 
 5 |                                       < bench/resolve/oracle/golang
 5 |                                       < internal/lint
@@ -381,6 +389,9 @@ func siblings(a, b string) bool {
 	first := func(p string) string { return strings.SplitN(p, "/", 2)[0] }
 	if a == "internal/shardsearch" { // joins the model and the text index for rows 1 and 2
 		return true
+	}
+	if a == "internal/changeset" { // encodes the model
+		return b == "graph"
 	}
 	if a == "internal/render" { // formats the messages of the API
 		return b == "api/..."

@@ -1,0 +1,2 @@
+// Package patch turns the plan of a rename into a unified diff. It only reads files.
+package patch
