@@ -235,6 +235,10 @@ eval-cypher: ## compare Cypher results with embedded Neo4j 5: QUERIES=10000 SEED
 	@INPUTS='$(INPUTS)' scripts/eval-cypher.sh -queries '$(or $(QUERIES),10000)' -seed '$(or $(SEED),1)' \
 		$(if $(RECORD),-record)
 
+.PHONY: eval-analysis
+eval-analysis: build ## judge dead code, API diffs, renames and test selection: REPO=dir ONLY=rename-go SEED=1
+	@REPO='$(REPO)' ONLY='$(ONLY)' SEED='$(SEED)' scripts/eval-analysis.sh
+
 .PHONY: eval-search
 eval-search: ## MRR@10 of text, vector and hybrid search: REPO=dir MODEL=spec TUNE=1 SEARCH_EVAL=dir
 	@REPO='$(filter-out .,$(REPO))' MODEL='$(MODEL)' TUNE='$(TUNE)' \
