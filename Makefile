@@ -278,6 +278,12 @@ bench-search: build ## measure text, semantic and hybrid search in Kubernetes or
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@go run ./bench search -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
+.PHONY: bench-gateway
+bench-gateway: build ## compare HTTP with gRPC latency, and the explore tool with another code graph's
+	@INPUTS='$(INPUTS)' scripts/peers.sh >&2
+	@INPUTS='$(INPUTS)' scripts/inputs.sh django rxjs >&2
+	@go run ./bench gateway -inputs '$(INPUTS)' -raft "$$(go list -m -f '{{.Dir}}' github.com/hashicorp/raft)"
+
 .PHONY: drift
 drift: ## compare incremental with clean ingests over a history: MODULES=go:NAME REPO=dir; resumes
 	@go run ./bench drift -repo '$(REPO)' $(MODULES)

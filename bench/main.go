@@ -25,6 +25,7 @@ const usage = `usage: bench ingest [flags] [DIR...]
        bench rebalance [flags] [DIR]
        bench budget [flags] [DIR]
        bench search [flags] [DIR]
+       bench gateway [flags]
        bench query [flags] DIR...
 
 ingest takes each directory into fresh nodes, once in clear text and once with TLS; without DIR the
@@ -36,7 +37,8 @@ DIR/src with DIR/oracle.jsonl, what a compiler says. watch saves files of a tree
 and waits until a strong read sees them. drift walks through published versions and commits, and
 compares incremental runs with clean ones. budget asks for more memory than a query may have, and
 measures what others notice. query asks nodes and other databases about the call graph of
-directories. search measures ranked search. All print figures; the last line is JSON.
+directories. search measures ranked search. gateway compares HTTP with gRPC, and the main MCP tool
+with that of another code graph. All print figures; the last line is JSON.
 `
 
 func main() {
@@ -75,6 +77,8 @@ func main() {
 		missed, err = budgetCommand(ctx, args)
 	case "search":
 		missed, err = searchCommand(ctx, args)
+	case "gateway":
+		missed, err = gatewayCommand(ctx, args)
 	case "query":
 		missed, err = queryCommand(ctx, args)
 	case "drive": // for query: a process of its own

@@ -36,13 +36,6 @@ for source, target in db.execute("SELECT DISTINCT source, target FROM edges WHER
 
 // runPeer lets the peer index a copy of the input: it keeps its graph in the tree.
 func runPeer(ctx context.Context, in input, peers string) (c cost, err error) {
-	program, err := filepath.Abs(filepath.Join(peers, "codegraph/node_modules/.bin/codegraph"))
-	if err != nil {
-		return c, err
-	}
-	if _, err := os.Stat(program); err != nil {
-		return c, fmt.Errorf("%s is not there: %w; remedy: scripts/peers.sh installs it", peerName, err)
-	}
 	dir, err := os.MkdirTemp("", "codegraph-bench-*")
 	if err != nil {
 		return c, err
@@ -52,10 +45,10 @@ func runPeer(ctx context.Context, in input, peers string) (c cost, err error) {
 	if err := copyTree(in.dir, tree); err != nil {
 		return c, err
 	}
-	cmd := exec.CommandContext(ctx, program, "init", "--yes")
-	cmd.Dir = tree
-	cmd.Env = append(os.Environ(), "HOME="+dir, "CODEGRAPH_TELEMETRY=0", "CODEGRAPH_NO_DAEMON=1",
-		"CODEGRAPH_NO_WATCHDOG=1") // which ends it when others have the processors
+	cmd, err := peerCommand(ctx, peers, tree, "init", "--yes")
+	if err != nil {
+		return c, err
+	}
 	if c, err = watch(cmd); err != nil {
 		return c, err
 	}
@@ -66,6 +59,22 @@ func runPeer(ctx context.Context, in input, peers string) (c cost, err error) {
 	}
 	c.DiskMB = megabytes(disk)
 	return c, c.readPeer(ctx, filepath.Join(tree, ".codegraph"))
+}
+
+// peerCommand runs the peer in a tree, with the tree's parent as its home.
+func peerCommand(ctx context.Context, peers, tree string, args ...string) (*exec.Cmd, error) {
+	program, err := filepath.Abs(filepath.Join(peers, "codegraph/node_modules/.bin/codegraph"))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := os.Stat(program); err != nil {
+		return nil, fmt.Errorf("%s is not there: %w; remedy: scripts/peers.sh installs it", peerName, err)
+	}
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = tree
+	cmd.Env = append(os.Environ(), "HOME="+filepath.Dir(tree), "CODEGRAPH_TELEMETRY=0",
+		"CODEGRAPH_NO_DAEMON=1", "CODEGRAPH_NO_WATCHDOG=1") // which ends it under load
+	return cmd, nil
 }
 
 // copyTree copies the regular files of a tree that may be read-only, so that they can be changed.

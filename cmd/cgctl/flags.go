@@ -2,10 +2,9 @@ package main
 
 import (
 	"strconv"
-	"strings"
 	"time"
 
-	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/units"
 )
 
@@ -58,20 +57,5 @@ func (m *mibFlag) Set(text string) error {
 	return err
 }
 
-// canonicalKinds maps --kind values to schema labels, ignoring case and word separators. It keeps
-// unknown names, for the server to accept or reject.
-func canonicalKinds(kinds []string) []string {
-	labels := graph.LabelGroupNames()
-	for _, k := range graph.Kinds {
-		labels = append(labels, k.Kind.String())
-	}
-	separators := strings.NewReplacer("-", "", "_", "", " ", "")
-	return texts(kinds, func(kind string) string {
-		for _, label := range labels {
-			if strings.EqualFold(separators.Replace(kind), label) {
-				return label
-			}
-		}
-		return kind
-	})
-}
+// canonicalKinds maps --kind values to schema labels.
+func canonicalKinds(kinds []string) []string { return texts(kinds, render.Label) }

@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 	"strings"
 
@@ -84,6 +85,9 @@ func (r *result) resolve(ctx context.Context, query, repo string) (*queryv1.GetS
 			return nil, nil, err
 		}
 		r.observe("search", found.GetTrailer())
+		if !strings.Contains(strings.ToLower(query), "test") {
+			leadWithSubject(found)
+		}
 		if len(found.GetSymbols()) > 0 && !strings.Contains(query, " ") {
 			r.line("no symbol has this name; the closest match is:")
 		}
@@ -95,6 +99,16 @@ func (r *result) resolve(ctx context.Context, query, repo string) (*queryv1.GetS
 	}
 	best, err = r.definition(ctx, refOf(found.GetSymbols()[0]))
 	return best, found, err
+}
+
+// leadWithSubject swaps a leading test with the best match that is not a test.
+func leadWithSubject(found *queryv1.SearchResponse) {
+	symbols, snippets := found.GetSymbols(), found.GetSnippets()
+	i := slices.IndexFunc(symbols, func(s *queryv1.Symbol) bool { return !s.GetTest() })
+	if i > 0 && i < len(snippets) {
+		symbols[0], symbols[i] = symbols[i], symbols[0]
+		snippets[0], snippets[i] = snippets[i], snippets[0]
+	}
 }
 
 // rank orders the candidates of an ambiguous name.
@@ -163,11 +177,22 @@ func (r *result) related(ctx context.Context, s *queryv1.Symbol) error {
 			return cmp.Compare(rank(a.GetSymbol()), rank(b.GetSymbol()))
 		})
 		r.line("%s (%d):", kind, len(list))
+		var external []string
+		list = slices.DeleteFunc(list, func(rel *queryv1.Relation) bool {
+			if s := rel.GetSymbol(); s.GetKind() == "ExternalSymbol" {
+				external = append(external, path.Base(s.GetQualifiedName()))
+				return true
+			}
+			return false
+		})
 		for _, rel := range list[:min(len(list), shownRelated)] {
 			r.relation(rel)
 		}
 		if more := len(list) - shownRelated; more > 0 {
 			r.line("  ... %d more in the relations tool", more)
+		}
+		if len(external) > 0 {
+			r.line("  external: %s", clip(strings.Join(external, " "), maxLineLength/2))
 		}
 	}
 	return nil

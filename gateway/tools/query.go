@@ -26,8 +26,11 @@ func search(ctx context.Context, r *result, in searchInput) error {
 	if limit < 1 || limit > 1000 {
 		return invalid("limit must be from 1 to 1000")
 	}
-	filter := &queryv1.SearchFilter{Repo: in.Repo, Kinds: strings.Fields(in.Kind),
-		Languages: strings.Fields(in.Language)}
+	filter := &queryv1.SearchFilter{Repo: in.Repo,
+		Languages: strings.Fields(strings.ToLower(in.Language))}
+	if in.Kind != "" {
+		filter.Kinds = []string{render.Label(in.Kind)}
+	}
 	if in.Path != "" {
 		filter.Paths = []string{in.Path}
 	}

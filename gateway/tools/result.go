@@ -115,7 +115,7 @@ func (r *result) symbol(s *queryv1.Symbol) string {
 
 // describe leaves out the directories of a qualified name, which the location repeats.
 func describe(s *queryv1.Symbol) string {
-	name, kind := render.Name(s), strings.ToLower(s.GetKind())
+	name, kind := render.Name(s), strings.ToLower(strings.TrimSuffix(s.GetKind(), "Symbol"))
 	if s.GetPath() == "" {
 		return safetext.Line(kind + " " + name)
 	}
