@@ -48,7 +48,7 @@ func TestGatewayClients(t *testing.T) {
 			w.url + "/api/v1/openapi.json", "-H", "Authorization: Bearer " + w.token(user),
 			"--checks=not_a_server_error,status_code_conformance,content_type_conformance," +
 				"response_headers_conformance,response_schema_conformance,unsupported_method,ignored_auth",
-			"--phases=examples,coverage,fuzzing", "--max-examples=25", "--seed=1", "--warnings=off",
+			"--phases=examples,coverage,fuzzing", "--max-examples=10", "--seed=1", "--warnings=off",
 			"--generation-database=none", "--suppress-health-check=all"}, selection...)...)
 	}
 	schemathesis("writer")

@@ -157,10 +157,10 @@ func (w *web) testPolicies(t *testing.T) {
 }
 
 func (w *web) testQueries(t *testing.T) {
-	const count = `{"query": "MATCH (f:Function {name: $name}) RETURN count(f) AS n, 1.0 AS x",
+	const count = `{"query": "MATCH (f:Function {name: $name}) RETURN count(f) * 1.0 AS n",
 		"parameters": {"name": "Classified"}, "objects": true, "options": {"mode": "READ_MODE_STRONG"}}`
-	w.send("writer", queryRoute, count).want(t, 200, `"rows":[{"n":1,"x":1.0}]`)
-	w.send("reader", queryRoute, count).want(t, 200, `"rows":[{"n":0,"x":1.0}]`)
+	w.send("writer", queryRoute, count).want(t, 200, `"rows":[{"n":1.0}]`)
+	w.send("reader", queryRoute, count).want(t, 200, `"rows":[{"n":0.0}]`)
 	explore := toolCall("relations", `{"symbol": "Classified"}`)
 	w.send("writer", "POST /mcp", explore).want(t, 200, "secret.go:3")
 	w.send("reader", "POST /mcp", explore).want(t, 200, `"isError":true`)
@@ -168,8 +168,8 @@ func (w *web) testQueries(t *testing.T) {
 	w.send("reader", "GET /api/v1/graph/callers?symbol=Nowhere", "").want(t, 404, "not_found")
 	w.send("reader", "GET /api/v1/analyze/dead-code?repo=shop", "").want(t, 200, `"trailer"`)
 	w.send("reader", queryRoute, `{"query": "RETURN ("}`).want(t, 400, `"line":1`)
-	w.send("reader", queryRoute, `{"query": "UNWIND [1,2] AS n RETURN n",
-		"options": {"max_rows": 1}}`).want(t, 422, "ROW_LIMIT")
+	w.send("reader", queryRoute, `{"query": "MATCH (a)-[*2]-(b) RETURN count(b)",
+		"options": {"max_edges": 1}}`).want(t, 422, "EDGE_BUDGET")
 
 	const create = `{"query": "CREATE (:Note)"}`
 	w.send("reader", queryRoute, create).want(t, 403, "writer")
@@ -186,9 +186,8 @@ func (w *web) testQueries(t *testing.T) {
 func (w *web) testWebhooks(t *testing.T) {
 	tr := &tree{dir: t.TempDir(), repo: "hooked", base: 1}
 	tr.commit(t, 1)
-	source := fmt.Sprintf(`{"repo": "hooked", "source": {"url": "file://%s/hooked"}}`, tr.dir)
-	w.send("writer", "POST /api/v1/repositories/sync", source).want(t, 403, "admin")
-	w.send("admin", "POST /api/v1/repositories/sync", source).want(t, 200, `"job"`)
+	source := filepath.Join(tr.dir, tr.repo)
+	w.tool(w.as("admin", "repo", "add", source, "--name", tr.repo)...)
 	done := func(n int) {
 		wait(t, readyWithin, "a finished job", func() bool {
 			return strings.Count(w.send("admin", "GET /api/v1/cluster/jobs", "").body, "STATE_DONE") == n
@@ -196,7 +195,7 @@ func (w *web) testWebhooks(t *testing.T) {
 	}
 	done(1)
 	push := fmt.Sprintf(`{"ref": "refs/heads/main", "after": "a1",
-		"repository": {"default_branch": "main", "clone_url": "file://%s/hooked"}}`, tr.dir)
+		"repository": {"default_branch": "main", "clone_url": %q}}`, source)
 	deliver := func(event, secret string) response {
 		mac := hmac.New(sha256.New, []byte(secret))
 		mac.Write([]byte(push))
@@ -210,6 +209,8 @@ func (w *web) testWebhooks(t *testing.T) {
 	w.send("", "POST /api/v1/webhooks/gitlab", push, "X-Gitlab-Event", "Push Hook",
 		"X-Gitlab-Token", "old").want(t, 200, `"repo":"hooked"`)
 	done(3)
+	w.send("writer", "POST /api/v1/repositories/sync", `{"repo": "hooked"}`).want(t, 200, `"job"`)
+	done(4)
 	if strings.Contains(w.logs(), "s3cret") {
 		t.Error("a webhook secret is in the log")
 	}

@@ -152,6 +152,9 @@ func (l *localGraph) watch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if _, err := client.FinalizeUpgrade(ctx); err != nil { // the data may be an older release's
+		return err
+	}
 	l.app.note("console: http://%s/ui/; data: %s", node.HTTPAddress(0), l.dir)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -164,7 +167,7 @@ func (l *localGraph) watch(ctx context.Context) error {
 	}()
 	quiet := *l.app
 	quiet.out = io.Discard // stdout belongs to the protocol
-	w := watch{app: &quiet, client: client, path: l.root, replace: true,
+	w := watch{app: &quiet, client: client, path: l.root, index: codegraph.IndexDefault, replace: true,
 		ready: func() { l.setStatus(statusReady) }}
 	err = w.run(ctx)
 	return cmp.Or(context.Cause(ctx), err)

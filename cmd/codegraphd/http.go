@@ -30,7 +30,7 @@ func serveNodeHTTP(n *node.Node, o *settings.Options) (stop func(), err error) {
 	if o.ListenHTTP == "" {
 		return func() {}, nil
 	}
-	dial := codegraph.Options{Addresses: []string{"localhost:1"}, // not dialled
+	dial := codegraph.Options{Addresses: []string{"in-process:1"}, AllowCleartextToken: true,
 		DialOptions: []grpc.DialOption{grpc.WithContextDialer(n.DialInProcess)}}
 	if o.Secure() {
 		dial.TLS = &tls.Config{InsecureSkipVerify: true} // the peer is this process

@@ -57,7 +57,8 @@ func (nopCloser) Close() error { return nil }
 
 func newServer(b Backend, version string) *mcp.Server {
 	s := mcp.NewServer(&mcp.Implementation{Name: "codegraph", Version: version},
-		&mcp.ServerOptions{Instructions: instructions})
+		&mcp.ServerOptions{Instructions: instructions,
+			Capabilities: &mcp.ServerCapabilities{Tools: &mcp.ToolCapabilities{}}})
 	add(s, b, "explore", explore, "Start here. Takes a question in plain words, a symbol "+
 		"(Type.method, a qualified name, path:line) or a file path. Returns the best definitions "+
 		"with their source, callers, callees and tests.")

@@ -25,17 +25,21 @@ interface Group {
   relations: Relation[];
 }
 
-/** Incoming edges go to the left of the symbol and outgoing ones to the right; tests come last. */
+/** Calls come first, and tests and external symbols last. */
+const rank = ({ symbol, edge }: Relation): number =>
+  (edge.type === "CALLS" ? 0 : 1) + (!symbol.path ? 4 : symbol.test ? 2 : 0);
+
+/** Incoming edges go to the left of the symbol, and outgoing ones to the right. */
 function groupsOf(center: Sym, relations: Relation[], impact: boolean): Group[] {
   const groups = new Map<string, Group>();
-  for (const r of relations.toSorted((a, b) => Number(a.symbol.test) - Number(b.symbol.test))) {
+  for (const r of relations.toSorted((a, b) => rank(a) - rank(b))) {
     const incoming = r.edge.source_id !== center.id;
     const title = impact ? `Distance ${r.depth}` : `${incoming ? "Incoming" : "Outgoing"} ${r.edge.type}`;
     const group = groups.get(title) ?? { title, column: impact ? -r.depth : incoming ? -1 : 1, relations: [] };
     group.relations.push(r);
     groups.set(title, group);
   }
-  return [...groups.values()].sort((a, b) => a.title.localeCompare(b.title, "en", { numeric: true }));
+  return [...groups.values()].sort((a, b) => (impact ? b.column - a.column : a.column - b.column));
 }
 
 /** Replaces the incoming calls among the edges by the callers, which include indirect calls. */

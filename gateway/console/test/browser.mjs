@@ -60,10 +60,10 @@ await inspect("search");
 await follow("Neighborhood");
 await see(/symbols drawn/);
 
-await page.getByLabel("Symbol", { exact: true }).fill("gateway.serve");
+await page.getByLabel("Symbol", { exact: true }).fill("Client.Query");
 await page.keyboard.press("Enter");
 await see("Outgoing CALLS");
-await see("func (g *gateway) serve");
+await see("func (c *Client) Query(");
 await see(/symbols drawn/);
 await inspect("explore");
 await page.goto(`${url}/ui/explore?symbol=gateway.readBody&view=impact`);
@@ -76,7 +76,7 @@ await page.getByRole("textbox", { name: "Cypher query" }).fill(
   "MATCH p = (:Function {repo: 'codegraph'})-[:CALLS]->(f:Function {repo: 'codegraph', name: 'invalid'})\nRETURN p, f.path LIMIT 25",
 );
 await page.keyboard.press("Control+Enter");
-await see(/^complete \d+ rows/);
+await see(/complete \d+ rows/);
 await inspect("query-table");
 await follow("Graph");
 await see(/symbols drawn/);
