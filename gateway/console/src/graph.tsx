@@ -46,6 +46,10 @@ function style(): StylesheetJson {
       selector: "node.center",
       style: { "text-halign": "center", "text-valign": "top", "text-margin-y": -6, width: 24, height: 24 },
     },
+    {
+      selector: "node.above",
+      style: { "text-halign": "center", "text-valign": "top", "text-margin-x": 0, "text-max-width": "150px" },
+    },
     { selector: "node.current", style: { "border-width": 3, "border-color": color("text"), "font-weight": "bold" } },
     {
       selector: "edge",
@@ -74,12 +78,17 @@ function choose({ symbols, columns }: GraphProps): Sym[] {
   });
 }
 
+/** With several columns on one side, labels go above their vertices, clear of the edges. */
+const deep = (columns?: Map<string, number>): boolean => [...(columns?.values() ?? [])].some((column) => column < -1);
+
 function layout(drawn: Sym[], columns?: Map<string, number>): LayoutOptions {
   if (!columns) return { name: "cose", animate: false, nodeDimensionsIncludeLabels: true, numIter: 400 };
+  const minSpacing = deep(columns) ? 36 : 28;
   const positions = drawn.map((s) => {
     const column = columns.get(s.id) ?? 0;
     const peers = drawn.filter((other) => columns.get(other.id) === column);
-    return [s.id, { x: column * 210, y: (peers.indexOf(s) - (peers.length - 1) / 2) * 28 }];
+    const spacing = Math.min(70, Math.max(minSpacing, 520 / peers.length));
+    return [s.id, { x: column * 170, y: (peers.indexOf(s) - (peers.length - 1) / 2) * spacing }];
   });
   return { name: "preset", positions: Object.fromEntries(positions) };
 }
@@ -98,7 +107,8 @@ export function Graph(props: GraphProps): VNode {
 
   useEffect(() => {
     const ids = new Set(drawn.map((s) => s.id));
-    const side = (column = 1): string => (column < 0 ? "left" : column === 0 ? "center" : "");
+    const above = deep(props.columns);
+    const side = (column = 1): string => (above ? "above" : column < 0 ? "left" : column === 0 ? "center" : "");
     const cy = cytoscape({
       container: container.current,
       style: style(),
@@ -108,7 +118,7 @@ export function Graph(props: GraphProps): VNode {
       autounselectify: true,
       elements: {
         nodes: drawn.map((s) => ({
-          data: { id: s.id, label: shortName(s), group: groupOf(s.kind), symbol: s },
+          data: { id: s.id, label: shortName(s).split(".").slice(-2).join("."), group: groupOf(s.kind), symbol: s },
           classes: side(props.columns?.get(s.id)),
         })),
         edges: props.edges

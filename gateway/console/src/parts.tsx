@@ -157,7 +157,7 @@ export function Definition(props: { symbol: Sym; children?: ComponentChildren })
       </h2>
       <p class="muted">{s.path ? `${s.repo} · ${locationOf(s)}` : "Not defined in an ingested file."}</p>
       <p class="actions">{props.children}</p>
-      {doc && <p class="doc">{doc}</p>}
+      {doc && <p class="doc">{doc.replace(/(\S)\n(?=[a-z(])/g, "$1 ")}</p>}
       {path && !state.loading && (
         <Await state={state}>
           {({ source }) => (source?.text ? <Code key={s.id} source={source} /> : <p>No source is stored.</p>)}
