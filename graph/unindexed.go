@@ -2,7 +2,7 @@ package graph
 
 import (
 	"bytes"
-	"slices"
+
 	"strings"
 )
 
@@ -13,8 +13,8 @@ const (
 	// IndexExternal finds the vertices that exist only as ends of edges. Value and Match compare
 	// their name; an empty Value finds all.
 	IndexExternal Index = 32
-	// IndexUser finds the vertices that Cypher gave the property Value where no index has it, those
-	// that it gave a label of the schema that the kind index lacks, and external ones with a label.
+	// IndexUser finds the user-created vertices that have the property Value. With an empty Value it
+	// finds the external vertices that Cypher gave a label.
 	IndexUser Index = 33
 )
 
@@ -24,42 +24,15 @@ func (ix Index) Derived() bool { return ix == IndexExternal || ix == IndexUser }
 // External reports whether vertices of the kind exist only as ends of edges.
 func (k VertexKind) External() bool { return k == ExternalSymbol || k == UnresolvedRef }
 
-// IndexedKinds returns the kinds under which the kind index has the vertex. Labels laid over an
-// ingested vertex are not among them.
-func (v *Vertex) IndexedKinds() KindSet {
-	switch {
-	case v.Kind.External():
-		return 0
-	case len(v.Labels) > 0 && IsMade(v.Key):
-		return v.KindSet()
-	}
-	return NewKindSet(v.Kind)
-}
-
-// HasSchemaLabel reports whether one of the labels names a kind or a group of kinds.
-func HasSchemaLabel(labels []string) bool {
-	return slices.ContainsFunc(labels, func(label string) bool {
-		_, ok := ParseLabel(label)
-		return ok
-	})
-}
-
 // findsDerived is Finds for the derived indexes.
 func (s *ScanSpec) findsDerived(v *Vertex) bool {
 	if s.Index == IndexExternal {
 		return v.Kind.External() && (s.Value == "" || s.Matches(v.Name))
 	}
-	_, has := v.Properties[s.Value]
-	if IsMade(v.Key) {
-		return has && s.ReadsUserVertices()
+	if s.Value == "" {
+		return v.Kind.External() && len(v.Labels) > 0
 	}
-	return has || HasSchemaLabel(v.Labels) || v.Kind.External() && len(v.Labels) > 0
-}
-
-// ReadsUserVertices reports whether a scan may find vertices that Cypher created and no index has
-// under the value. Their names are indexed.
-func (s *ScanSpec) ReadsUserVertices() bool {
-	return s.Index == IndexUser && s.Value != "" && s.Value != "name"
+	return IsMade(v.Key) && v.Properties[s.Value] != nil
 }
 
 // MayFind reports whether the value of an I, e, C or P row can belong to a vertex that a scan of a

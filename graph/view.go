@@ -63,10 +63,7 @@ func (s *ScanSpec) Finds(v *Vertex) bool {
 	if pointed || s.Repo != 0 && v.Repo != s.Repo || s.Kinds != 0 && s.Kinds&v.KindSet() == 0 {
 		return false
 	}
-	if s.Index == IndexKind {
-		return s.Kinds == 0 || s.Kinds&v.IndexedKinds() != 0
-	}
-	return slices.ContainsFunc(IndexValues(s.Index, v), s.Matches)
+	return s.Index == IndexKind || slices.ContainsFunc(IndexValues(s.Index, v), s.Matches)
 }
 
 // ExpandSpec asks for the edges of given vertices.

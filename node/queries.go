@@ -47,6 +47,11 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 		snap.Revisions = append(snap.Revisions, rev)
 	}
 	return &queries.Reading{Source: f.node.servers.shape.Over(src, view), Snapshot: snap,
+		Fork: func() (query.Source, func()) {
+			rows := f.node.newSource(view, false)
+			rows.shards, rows.priority = src.shards, src.priority
+			return f.node.servers.shape.Over(rows, view), rows.close
+		},
 		Index: &searchBackend{src: src}, Cost: src.cost, Close: src.close,
 		Late: func() []*queryv1.LateShard { return f.node.late(view.Late) }}, nil
 }

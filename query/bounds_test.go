@@ -274,3 +274,41 @@ func TestMemoryOfExpressionsInWrites(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// TestSearchesAndJoinsAreLinear: queries that would enumerate trails or pairs stay within a small
+// multiple of the graph's edges and vertices.
+func TestSearchesAndJoinsAreLinear(t *testing.T) {
+	const size = 1500
+	m := denseSource(t, size)
+	for _, text := range []string{
+		"MATCH (f:Function) WHERE NOT EXISTS { (:Function {name: 'none'})-[:CALLS*]->(f) } RETURN f",
+		"MATCH (f:Function) WHERE NOT (f)<-[:CALLS*0..]-({name: 'f17'}) RETURN f",
+		"MATCH (f:Function) WHERE EXISTS { MATCH p = (e)-[:CALLS*]->(f) WHERE e.name = 'f1' AND " +
+			"all(r IN relationships(p) WHERE r.confidence >= 0) RETURN e } RETURN f",
+		"MATCH (f:Function) WHERE (f)-[:CALLS*]->(f) RETURN f",
+		"MATCH (:Function)-[:CALLS*]->(g) WITH collect(DISTINCT g) AS live " +
+			"MATCH (f:Function) WHERE NOT f IN live RETURN f",
+		"MATCH p = ({name: 'f17'})-[:CALLS*]->(g) RETURN g, min(length(p))",
+		"MATCH ({name: 'f17'})-[:CALLS*]-(g) RETURN DISTINCT g",
+		"MATCH ({name: 'f17'})-[r:CALLS WHERE r.confidence >= 0]->+(g) RETURN count(DISTINCT g)",
+		"MATCH ({name: 'f17'}) ((a)-[:CALLS]->(b) WHERE a.name <> b.name)+ (g) RETURN DISTINCT g",
+		"MATCH p = shortestPath(({name: 'f17'})-[*]->({name: 'f900'})) " +
+			"WHERE none(v IN nodes(p) WHERE v.name = 'f18') RETURN p",
+	} {
+		env := &Env{Source: m, Snapshot: &m.snap, Limits: Limits{MaxEdges: 100 * size}}
+		if _, err := env.Execute(t.Context(), text, nil, &countSink{}); err != nil {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	env := &Env{Source: m, Snapshot: &m.snap}
+	trailer, err := env.Execute(t.Context(), "PROFILE MATCH (a:Function), (b:Function) "+
+		"WHERE toUpper(a.name) = toUpper(b.name) AND a.line <= b.line RETURN count(*)", nil, &countSink{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range trailer.Profile {
+		if step.Figures != nil && step.Rows > size {
+			t.Errorf("a step of the join gives %d rows", step.Rows)
+		}
+	}
+}

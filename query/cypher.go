@@ -113,7 +113,7 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	}
 	profile := e.profile(q)
 	err = exec.Run(ctx, c.r, q, exec.RunOptions{Params: params, Env: e.functions(),
-		Procedures: c.procedure, Sink: sink.Rows, Profile: profile,
+		Procedures: c.procedure, Sink: sink.Rows, Profile: profile, Fork: e.Fork,
 		Request: func() *fragment.Request {
 			return &fragment.Request{Text: text, Statistics: e.Statistics.Encode()}
 		},

@@ -69,6 +69,9 @@ type Env struct {
 	Source   Source
 	Snapshot *Snapshot
 	Limits   Limits
+	// Fork opens the graph of Source once more, for another goroutine, until close is called. Nil if
+	// it cannot: then a query uses one core.
+	Fork func() (src Source, close func())
 	// Index serves ranked search and source text; nil if there is none.
 	Index search.Backend
 	// Procedures finds further procedures by name, before those that there are always; nil for none.

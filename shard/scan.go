@@ -267,8 +267,7 @@ func (c *scan) fetch(k *candidate) (*graph.Vertex, error) {
 		return nil, nil
 	}
 	if c.spec.Index == graph.IndexKind {
-		kinds &= m.IndexedKinds()
-		if kinds == 0 || k.value() != graph.KindIndexValue(kinds.List()[0]) {
+		if k.value() != graph.KindIndexValue(kinds.List()[0]) {
 			return nil, nil
 		}
 		return m, nil

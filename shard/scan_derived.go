@@ -50,8 +50,8 @@ func (v *View) derivedFrom(spec *graph.ScanSpec) []byte {
 	kinds := []byte{graph.RowOverlay}
 	if spec.Index == graph.IndexExternal {
 		kinds = []byte{graph.RowIn, graph.RowHalf}
-	} else if spec.ReadsUserVertices() {
-		kinds = append(kinds, graph.RowMade)
+	} else if spec.Value != "" {
+		kinds = []byte{graph.RowMade}
 	}
 	return slices.DeleteFunc(kinds, func(k byte) bool { return k != graph.RowIn && !v.kinds[k] })
 }
@@ -79,7 +79,8 @@ func (v *View) derivedCandidates(ctx context.Context, spec *graph.ScanSpec, kind
 			if !spec.MayFind(kind, value) {
 				continue
 			}
-			if decided = id; v.worthLookup(spec, kind, id, value) {
+			// Most are ingested, which one seek tells. An error of it comes again in Lookup.
+			if decided = id; kind == graph.RowMade || !v.rows.seekPrefix(v.prefix(graph.RowVertex, id)) {
 				ids = append(ids, id)
 			}
 		}
@@ -89,22 +90,4 @@ func (v *View) derivedCandidates(ctx context.Context, spec *graph.ScanSpec, kind
 	}
 	slices.SortFunc(ids, func(a, b graph.VertexID) int { return bytes.Compare(a[:], b[:]) })
 	return slices.Compact(ids), canceled(ctx)
-}
-
-// worthLookup spares most candidates the decoding of their fragments. What cannot be read here is
-// left to Lookup, which reports it.
-func (v *View) worthLookup(spec *graph.ScanSpec, kind byte, id graph.VertexID, value []byte) bool {
-	switch kind {
-	case graph.RowMade:
-		return true
-	case graph.RowOverlay:
-		o, err := graph.DecodeOverlay(value)
-		if err != nil || o.Properties[spec.Value] != nil || graph.HasSchemaLabel(o.Labels) {
-			return true
-		}
-		if len(o.Labels) == 0 {
-			return false
-		}
-	}
-	return !v.rows.seekPrefix(v.prefix(graph.RowVertex, id))
 }

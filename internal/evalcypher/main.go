@@ -109,6 +109,29 @@ var neo4jRefusals = []string{
 	"cannot be cast to class org.neo4j.cypher.internal",
 }
 
+// neo4jDetours rewrite a query so that it means the same but avoids a plan with which Neo4j gives
+// wrong rows, as docs/cypher.md lists them. Our rows must then be those of the rewritten query.
+var neo4jDetours = strings.NewReplacer(
+	// DISTINCT keeps duplicates after a pruned search in a subquery.
+	"-[*0..2]->(i) RETURN DISTINCT", "-[k*0..2]->(i) WITH i, collect(k) AS paths RETURN DISTINCT",
+	// A hash join takes [null] = [null] as true.
+	"[a.n] = [b.n * 1.0]", "coalesce([a.n] = [b.n * 1.0], false)",
+)
+
+// documented reports whether Neo4j's answer to a query on a graph differs from ours for a known
+// fault of Neo4j.
+func (e *eval) documented(graph, query, got, want string) bool {
+	if slices.ContainsFunc(neo4jRefusals, func(s string) bool { return strings.Contains(want, s) }) {
+		return true
+	}
+	detour := neo4jDetours.Replace(query)
+	if detour == query {
+		return false
+	}
+	again, err := e.neo4j.answers([]string{graph, detour})
+	return err == nil && again[1] == got
+}
+
 // random runs, on each of many graphs, queries that read and then some that write.
 func (e *eval) random(seed uint64, queries int) error {
 	const reads, writes = 46, 4
@@ -122,9 +145,8 @@ func (e *eval) random(seed uint64, queries int) error {
 		for range writes {
 			statements = append(statements, g.Statement())
 		}
-		_, err := e.compare(&t, statements, func(_ int, _, want string) bool {
-			return slices.ContainsFunc(neo4jRefusals,
-				func(s string) bool { return strings.Contains(want, s) })
+		_, err := e.compare(&t, statements, func(i int, got, want string) bool {
+			return e.documented(statements[0], statements[i], got, want)
 		})
 		if err != nil {
 			return err

@@ -42,6 +42,8 @@ type Reading struct {
 	Source   query.Source
 	Snapshot *query.Snapshot
 	Index    search.Backend
+	// Fork opens Source once more, for another goroutine.
+	Fork func() (src query.Source, close func())
 	// Cost returns how many shards were read, and how many of them on other nodes.
 	Cost func() (shards, remote uint32)
 	// Late lists the shards that the view did not wait for.
@@ -138,7 +140,7 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 		limits.Deadline = min(left-min(left/10, sayWithin), DefaultDeadline)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
-		Procedures: q.procedure, Plans: q.server.plans, Index: q.reading.Index,
+		Procedures: q.procedure, Plans: q.server.plans, Index: q.reading.Index, Fork: q.reading.Fork,
 		Statistics: q.server.statistics(ctx), InvolvedOnly: o.GetInvolvedRevisionsOnly()}
 	return nil
 }

@@ -190,6 +190,10 @@ func pick(ids []graph.VertexID, positions []int) []graph.VertexID {
 // Scan implements query.Source.
 func (s *Source) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
+	if spec.Index == graph.IndexKind && !spec.Doc && spec.Cursor == nil && spec.Limit == 0 &&
+		s.open() != nil {
+		return s.scanKinds(ctx, s.open(), spec, yield)
+	}
 	var v *topology.View
 	byName := spec.Index == graph.IndexNameLower || spec.Index == graph.IndexUser ||
 		(spec.Index == graph.IndexName || spec.Index == graph.IndexExternal) &&

@@ -40,6 +40,7 @@ func (s *exchangeStep) push(batch) error {
 	}
 	shards := src.Shards()
 	request := s.request(shards)
+	cores := s.cores(len(shards))
 	replies := make([]read.Replies, 0, len(shards)) // nil for what runs here
 	defer func() {
 		for _, r := range replies {
@@ -49,10 +50,12 @@ func (s *exchangeStep) push(batch) error {
 		}
 	}()
 	for i, shard := range shards {
-		for _, next := range shards[len(replies):min(i+ahead, len(shards))] {
+		for _, next := range shards[len(replies):min(i+max(ahead, cap(cores)), len(shards))] {
 			var r read.Replies
 			if next.Remote && request != nil {
 				r = src.Send(s.x.ctx, next.ID, request)
+			} else if !next.Remote && cores != nil {
+				r = s.x.fork(next.ID, cores)
 			}
 			replies = append(replies, r)
 		}

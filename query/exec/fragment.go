@@ -13,6 +13,8 @@ type Fragment struct {
 	Query *plan.Query
 	Part  int
 	Reply func([]byte) error
+
+	shard uint64 // of a source that has several
 }
 
 // Run runs the steps on a source of one shard. Of opts it needs Params, Env and Profile.
@@ -25,7 +27,7 @@ func (f *Fragment) Run(ctx context.Context, r *read.Reader, opts RunOptions) err
 		return fragment.Refuse("part %d of the query has no steps for shards", f.Part+1)
 	}
 	x := newRun(ctx, r, f.Query, f.Query.Parts[f.Part], &opts)
-	x.within = op
+	x.within, x.shard = op, f.shard
 	first, err := x.build(op.Ops, &replyStep{x: x, op: op, send: f.Reply})
 	if err != nil {
 		return err

@@ -16,6 +16,8 @@ type RunOptions struct {
 	Procedures func(name string) *Procedure // nil if there is none of the name
 	Sink       func(read.Batch) error
 	OnBound    func(error) error // nil to go on with a partial answer
+	// Fork, if not nil, opens the source for another goroutine.
+	Fork func() (src read.Source, close func())
 	// Request returns the text and the statistics that the plan was made of, for other nodes.
 	Request      func() *fragment.Request
 	Profile      *Profile     // nil if nobody asks what the steps take

@@ -10,9 +10,9 @@ import (
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
-// scanStep finds vertices by an index, and those that the index misses: external ones, and those
-// that Cypher gave the label or the property. What it finds for a second row it keeps, so that a
-// product of two patterns scans once for each value.
+// scanStep finds vertices by an index, and those that the index misses: external ones, and
+// user-created ones by other properties than the name. What it finds for a second row it keeps, so
+// that a product of two patterns scans once for each value.
 type scanStep struct {
 	flow
 	op    *plan.LabelScan
@@ -125,7 +125,7 @@ func (s *scanStep) meets(p *graph.Vertex, q *scanRequest) bool {
 // repeats reports whether a vertex was passed on before. By labels only those can be found twice
 // that Cypher has changed.
 func (s *scanStep) repeats(p *graph.Vertex, seen map[graph.VertexID]bool) bool {
-	if s.index == nil && len(p.Labels) == 0 && p.Properties["repo"] == nil && p.Properties[""] == nil {
+	if s.index == nil && len(p.Labels) == 0 && p.Properties["repo"] == nil {
 		return false
 	}
 	had := seen[p.ID]
@@ -159,16 +159,20 @@ func (s *scanStep) request(w row) (q *scanRequest, err error) {
 		}
 	}
 	q.specs = append(labelSpecs(s.op.Labels, repo), q.specs...)
-	if s.op.Repo != nil { // the scan by repo finds those with a label as well
-		return q, nil
-	}
-	if l := s.op.Labels; l != nil && (!l.Find.All || !l.External()) {
-		q.missed = []graph.ScanSpec{{Index: graph.IndexUser}}
-	}
-	if s.op.Labels.External() {
-		q.missed = append(q.missed, graph.ScanSpec{Index: graph.IndexExternal})
-	}
+	q.missed = s.externalSpecs()
 	return q, nil
+}
+
+// externalSpecs says where the external vertices are that may match. They have no repository.
+func (s *scanStep) externalSpecs() []graph.ScanSpec {
+	switch {
+	case s.op.Repo != nil:
+	case s.op.Labels.External():
+		return []graph.ScanSpec{{Index: graph.IndexExternal}}
+	case s.op.Labels.Annotated():
+		return []graph.ScanSpec{{Index: graph.IndexUser}}
+	}
+	return nil
 }
 
 // indexSpecs returns the lookups of some values; it is not ok for what no index has.
@@ -176,7 +180,7 @@ func (s *scanStep) indexSpecs(values []any, repo graph.RepoID) (out []graph.Scan
 	spec := graph.ScanSpec{Index: s.index.Index, Match: s.index.Match, Repo: repo}
 	if l := s.op.Labels; l != nil && !l.Find.All && l.Find.Kinds != 0 {
 		if spec.Kinds = l.Find.Kinds; len(l.Find.Names) > 0 {
-			spec.Kinds = 0
+			spec.Kinds |= graph.NewKindSet(graph.Custom)
 		}
 	}
 	seen := map[string]bool{}
@@ -218,15 +222,11 @@ func (s *scanStep) indexMisses(q *scanRequest, values []any) error {
 	if s.index.Match == graph.MatchExact {
 		q.values = values
 	}
-	user := graph.ScanSpec{Index: graph.IndexUser, Value: s.property()}
-	q.missed = append(q.missed, user)
-	if s.op.Repo == nil && s.op.Labels.External() {
-		q.missed = append(q.missed, graph.ScanSpec{Index: graph.IndexExternal})
+	if q.missed = s.externalSpecs(); s.property() == "name" {
+		return nil
 	}
-	if user.ReadsUserVertices() {
-		return s.x.noteScans(labelSpecs(s.op.Labels, 0))
-	}
-	return nil
+	q.missed = append(q.missed, graph.ScanSpec{Index: graph.IndexUser, Value: s.property()})
+	return s.x.noteScans(labelSpecs(s.op.Labels, 0))
 }
 
 // labelSpecs says where the stored indexes have the vertices with some labels.
@@ -337,27 +337,21 @@ func (s *countStep) push(b batch) (err error) {
 	return s.pass(b)
 }
 
-// count has the first index count by itself. The other scans find few vertices: each corrects the
-// number if the index lacks it, or has it although Cypher gave it another repository.
+// count has the first index count by itself. The other scans find few vertices, of which those are
+// added that the index lacks.
 func (s *countStep) count(scan *scanStep, q *scanRequest) (n int64, err error) {
 	specs := slices.Concat(q.specs, q.missed)
 	counted := func(*graph.Vertex) bool { return false }
 	if len(specs) > 0 && !specs[0].Index.Derived() {
-		if n, err = s.x.r.Count(s.x.ctx, &specs[0]); err != nil {
-			return 0, err
-		}
+		n, err = s.x.r.Count(s.x.ctx, &specs[0])
 		counted, specs = specs[0].Finds, specs[1:]
 	}
 	seen := map[graph.VertexID]bool{}
 	for i := 0; err == nil && i < len(specs); i++ {
 		err = s.x.scan(&specs[i], func(vs []*read.Vertex) error {
 			for _, v := range vs {
-				switch meets := scan.meets(v.Props, q); {
-				case scan.repeats(v.Props, seen):
-				case meets && !counted(v.Props):
+				if scan.meets(v.Props, q) && !counted(v.Props) && !scan.repeats(v.Props, seen) {
 					n++
-				case !meets && counted(v.Props):
-					n--
 				}
 			}
 			return nil

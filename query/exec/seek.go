@@ -69,8 +69,7 @@ func (s *seekStep) vertex(v any) []*read.Vertex {
 // find returns the vertices that have a value as their id or key.
 func (s *seekStep) find(v any) ([]*read.Vertex, error) {
 	found, err := keepVertices(s.vertex(v), func(p *graph.Vertex) bool {
-		return p.Kind != graph.KindNone && s.op.Labels.Meets(p) &&
-			!(s.op.Key && p.Properties["key"] != nil)
+		return p.Kind != graph.KindNone && s.op.Labels.Meets(p)
 	})
 	// A symbol's key under one of its labels is the point query: it asks one shard only.
 	if err != nil || !s.op.Key || len(found) > 0 && s.op.Labels != nil {
@@ -83,9 +82,7 @@ func (s *seekStep) find(v any) ([]*read.Vertex, error) {
 	if err != nil {
 		return nil, err
 	}
-	more, err = keepVertices(more, func(p *graph.Vertex) bool {
-		return p.Properties["key"] != nil && s.op.Labels.Meets(p)
-	})
+	more, err = keepVertices(more, s.op.Labels.Meets)
 	return slices.Concat(found, more), err
 }
 

@@ -64,7 +64,7 @@ func (s *transactionsStep) finish() error {
 			err = s.hold(done)
 		}
 		if err != nil {
-			return fmt.Errorf("%w (%d earlier transactions stay committed)", err, s.committed)
+			return s.failed(err)
 		}
 		out = append(out, done...)
 	}
@@ -86,6 +86,15 @@ func (s *transactionsStep) finish() error {
 		}
 	}
 	return s.flow.finish()
+}
+
+// failed adds to an error what stays of the query.
+func (s *transactionsStep) failed(err error) error {
+	note := fmt.Sprintf(" (%d earlier transactions stay committed)", s.committed)
+	if mistake := (*value.Error)(nil); errors.As(err, &mistake) {
+		return &value.Error{Type: mistake.Type, Detail: mistake.Detail, Msg: mistake.Msg + note}
+	}
+	return fmt.Errorf("%w%s", err, note)
 }
 
 // commit runs one transaction and returns the rows that go on.

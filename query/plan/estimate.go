@@ -269,6 +269,9 @@ func (e *estimator) equal(c *Binary) float64 {
 	return keepEqual
 }
 
+// parallelFrom is how many vertices a scan reads at least to be worth several cores.
+const parallelFrom = 10_000
+
 // estimate notes how many rows the steps of a query give, if there are statistics.
 func (q *Query) estimate(s *statistics.Graph) {
 	if s == nil {
@@ -279,4 +282,12 @@ func (q *Query) estimate(s *statistics.Graph) {
 		e.steps(p.Ops, 1)
 	}
 	q.rows = e.rows
+	for _, p := range q.Parts {
+		if len(p.Ops) == 0 {
+			continue
+		}
+		if x, ok := p.Ops[0].(*Exchange); ok {
+			x.Parallel = q.rows[x.Ops[0]] >= parallelFrom && !isOp[*Limit](x.Ops[len(x.Ops)-1])
+		}
+	}
 }

@@ -110,6 +110,14 @@ func (l *Labels) String() string {
 // External reports whether external vertices may meet the condition without a label by Cypher.
 func (l *Labels) External() bool { return l == nil || l.Kinds&pointedKinds != 0 }
 
+// Annotated reports whether a label by Cypher may make an external vertex meet the condition.
+func (l *Labels) Annotated() (found bool) {
+	for i := 0; l != nil && i < len(l.conds); i++ {
+		eachName(l.conds[i], func(n ast.Name) { found = found || l.known[n.Text] == 0 })
+	}
+	return found
+}
+
 // free tells whether only vertices with a label by Cypher meet the condition.
 func (l *Labels) free() bool { return l != nil && !l.Find.All && l.Find.Kinds == 0 }
 

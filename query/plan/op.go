@@ -85,6 +85,9 @@ type CountScan struct {
 type Exchange struct {
 	Ops    []Op
 	Passes []*Slot // what later steps read; the other slots are null
+	// Parallel says that it reads so much, and to its end, that shards of one node should run side by
+	// side.
+	Parallel bool
 }
 
 // Expand follows edges from a vertex.

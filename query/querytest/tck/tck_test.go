@@ -240,3 +240,16 @@ func TestTier(t *testing.T) {
 		}
 	}
 }
+
+// The kit writes * for any detail of an error, and may put a space before the colon of a procedure.
+func TestKitSpellings(t *testing.T) {
+	if !procedureStep.MatchString("there exists a procedure test.p() :: (n :: INTEGER?) :") {
+		t.Error("a space before the last colon is not accepted")
+	}
+	for detail, passes := range map[string]bool{"*": true, "Other": false} {
+		g := &grader{err: &Failure{Type: "TypeError", Phase: Runtime, Detail: "Some"}}
+		if err := g.failure("TypeError", Runtime, detail); (err == nil) != passes {
+			t.Errorf("detail %s: %v", detail, err)
+		}
+	}
+}
