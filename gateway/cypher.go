@@ -129,7 +129,8 @@ func (g *gateway) query(w http.ResponseWriter, r *http.Request, req *queryv1.Exe
 		Rows    []json.RawMessage `json:"rows"`
 		Trailer render.Message    `json:"trailer"`
 	}{Columns: append([]string{}, rows.Columns()...), Rows: []json.RawMessage{}}
-	size := 0
+	var size, reserved int64
+	defer func() { g.buffered.Release(reserved) }()
 	for row, err := range rows.All() {
 		if err != nil {
 			return err
@@ -138,11 +139,15 @@ func (g *gateway) query(w http.ResponseWriter, r *http.Request, req *queryv1.Exe
 		if err != nil {
 			return err
 		}
-		if size += len(encoded); size > resultLimit {
-			return graph.Errorf(op, graph.KindLimit, "the result is larger than %d MiB; "+
-				"a write has still been committed", resultLimit>>20).WithReason(graph.ReasonRows).
+		size += int64(len(encoded))
+		more := max(0, size-smallBody-reserved)
+		if size > resultLimit || more > 0 && !g.buffered.TryAcquire(more) {
+			// Not 429: a retry would repeat a write.
+			return graph.Errorf(op, graph.KindLimit, "no room for a result of more than %d bytes; "+
+				"any changes were committed", min(size, resultLimit)).WithReason(graph.ReasonRows).
 				WithRemedy("add LIMIT, return fewer properties, or stream it over gRPC")
 		}
+		reserved += more
 		result.Rows = append(result.Rows, encoded)
 	}
 	result.Trailer.Proto = rows.Trailer()

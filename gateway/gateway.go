@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/metadata"
 
 	"github.com/codegraphdb/codegraph"
@@ -18,8 +19,11 @@ import (
 
 const (
 	op = "gateway"
-	// maxInFlight limits the requests in progress, and so the memory of their bodies.
+	// maxInFlight limits the requests in progress.
 	maxInFlight = 256
+	// maxBuffered limits the memory of large bodies and results; those up to smallBody are free.
+	maxBuffered = 128 << 20
+	smallBody   = 256 << 10
 	// transferTimeout is the time that a client has to send a body, or to receive one.
 	transferTimeout = 30 * time.Second
 )
@@ -43,14 +47,14 @@ type Options struct {
 type gateway struct {
 	Options
 	routes   []*route
-	inFlight chan struct{}
-	webhooks chan struct{} // their bodies are large, and read before they can be verified
+	inFlight *semaphore.Weighted
+	buffered *semaphore.Weighted
 }
 
 // New returns the handler of all routes.
 func New(opts Options) http.Handler {
-	g := &gateway{Options: opts, inFlight: make(chan struct{}, maxInFlight),
-		webhooks: make(chan struct{}, maxWebhooks)}
+	g := &gateway{Options: opts, inFlight: semaphore.NewWeighted(maxInFlight),
+		buffered: semaphore.NewWeighted(maxBuffered)}
 	g.routes = g.table()
 	return g
 }
@@ -77,6 +81,10 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serve handles a request, and returns the name of its route for metrics.
 func (g *gateway) serve(w http.ResponseWriter, r *http.Request) (string, error) {
 	const unmatched = "unmatched"
+	control := http.NewResponseController(w)
+	if r.ContentLength != 0 {
+		_ = control.SetReadDeadline(time.Now().Add(transferTimeout)) // readBody lifts it
+	}
 	if err := g.checkHost(r.Host); err != nil {
 		return unmatched, err
 	}
@@ -91,7 +99,7 @@ func (g *gateway) serve(w http.ResponseWriter, r *http.Request) (string, error) 
 	case rt == nil:
 		return unmatched, otherMethod(w, r, allowed)
 	}
-	release, err := acquire(g.inFlight)
+	release, err := g.admit(r, rt)
 	if err != nil {
 		return rt.path, err
 	}
@@ -102,12 +110,8 @@ func (g *gateway) serve(w http.ResponseWriter, r *http.Request) (string, error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, rt.timeout)
 	defer cancel()
-	control := http.NewResponseController(w)
 	_ = control.SetWriteDeadline(time.Now().Add(rt.timeout + transferTimeout)) // not every writer can
 	r = r.WithContext(ctx)
-	if r.ContentLength != 0 {
-		_ = control.SetReadDeadline(time.Now().Add(transferTimeout)) // readBody lifts it
-	}
 	r.Body = http.MaxBytesReader(w, r.Body, rt.bodyLimit)
 	return rt.path, rt.serve(w, r)
 }
@@ -141,14 +145,22 @@ func otherMethod(w http.ResponseWriter, r *http.Request, allowed []string) error
 	return nil
 }
 
-func acquire(slots chan struct{}) (release func(), err error) {
-	select {
-	case slots <- struct{}{}:
-		return func() { <-slots }, nil
-	default:
-		return nil, graph.Errorf(op, graph.KindLimit, "%d requests are in progress", cap(slots)).
-			WithReason(graph.ReasonOverloaded)
+// admit reserves a slot for a request, and memory for its body, which is read before its caller is
+// known.
+func (g *gateway) admit(r *http.Request, rt *route) (release func(), err error) {
+	size := rt.bodyLimit
+	if r.ContentLength >= 0 {
+		size = min(size, r.ContentLength)
 	}
+	size = max(0, size-smallBody)
+	if g.inFlight.TryAcquire(1) {
+		if g.buffered.TryAcquire(size) {
+			return func() { g.inFlight.Release(1); g.buffered.Release(size) }, nil
+		}
+		g.inFlight.Release(1)
+	}
+	return nil, graph.Errorf(op, graph.KindLimit, "too many requests are in progress").
+		WithReason(graph.ReasonOverloaded)
 }
 
 // callerContext returns a context whose calls act as the caller of a request (G1).

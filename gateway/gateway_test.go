@@ -129,8 +129,16 @@ func TestBadRequests(t *testing.T) {
 	if w := send(g, "GET", callers, "", "Authorization", "Basic eDp5"); w.Code != 401 {
 		t.Errorf("basic authentication: status %d", w.Code)
 	}
-	for range maxInFlight {
-		g.inFlight <- struct{}{}
+	if !g.buffered.TryAcquire(maxBuffered) {
+		t.Fatal("a request kept its memory")
+	}
+	for size, want := range map[int]int{smallBody: 400, smallBody + 1: 429} {
+		if w := send(g, "POST", query, strings.Repeat(" ", size)); w.Code != want {
+			t.Errorf("%d bytes without free memory: status %d", size, w.Code)
+		}
+	}
+	if !g.inFlight.TryAcquire(maxInFlight) {
+		t.Fatal("a request kept its slot")
 	}
 	if w := send(g, "GET", callers, ""); w.Code != 429 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("overload: %d %v", w.Code, w.Header())

@@ -25,7 +25,6 @@ import (
 
 const (
 	webhookLimit = 25 << 20 // GitHub's
-	maxWebhooks  = 8
 	// signatureWindow is how far the time in a GitLab signature may be from ours.
 	signatureWindow = 5 * time.Minute
 )
@@ -104,11 +103,6 @@ func (g *gateway) verified(w http.ResponseWriter, r *http.Request, verify verifi
 		return nil, graph.Errorf(op, graph.KindForbidden, "webhooks are off").
 			WithRemedy("set --webhook-secret-file")
 	}
-	release, err := acquire(g.webhooks)
-	if err != nil {
-		return nil, err
-	}
-	defer release()
 	secrets, err := g.secretLines(g.Webhooks.SecretFile)
 	if err != nil {
 		return nil, err

@@ -97,8 +97,8 @@ func listenHTTP(o *settings.Options) (l net.Listener, scheme string, err error) 
 	if pair.cert == "" {
 		return l, "http", nil
 	}
-	return tls.NewListener(l, &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: pair.current,
-		NextProtos: []string{"h2", "http/1.1"}}), "https", nil
+	config := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: pair.current}
+	return tls.NewListener(l, config), "https", nil
 }
 
 // keyPair follows the renewals of a certificate.
