@@ -27,6 +27,8 @@ const (
 	VersionHistory = VersionSearch
 	// VersionReshard adds splits and merges. It is part of the same release.
 	VersionReshard = VersionSearch
+	// VersionIndexes adds declared indexes, constraints and the key sets of MERGE.
+	VersionIndexes = VersionSearch
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = VersionSearch

@@ -46,7 +46,7 @@ func (p *TxnPart) creates() bool {
 			return false
 		}
 	}
-	return len(p.Mutations) > 0 && len(p.Checks)+len(p.Reads)+len(p.Locks) == 0
+	return len(p.Mutations) > 0 && len(p.Checks)+len(p.Reads)+len(p.Locks) == 0 && p.Index.Empty()
 }
 
 // creations writes the vertices of a part that only makes some.

@@ -87,6 +87,12 @@ const (
 	ReasonNotRepeatable Reason = "NOT_REPEATABLE"    // rows differ each time
 )
 
+// Reasons of writes under a uniqueness constraint.
+const (
+	ReasonConstraint Reason = "CONSTRAINT_VIOLATION" // two vertices would have the same key
+	ReasonUnclaimed  Reason = "CONSTRAINT_UNCHECKED" // the write did not know of the constraint
+)
+
 // ReasonRateLimited marks a request over its caller's rate limit.
 const ReasonRateLimited Reason = "RATE_LIMITED"
 

@@ -219,7 +219,7 @@ func ParseRow(key []byte) (RowInfo, error) {
 			return r, badRow(key)
 		}
 		r, err := r.tail(key, rest[n:], 0)
-		if err != nil || byte(r.Slot>>8) != rest[0] {
+		if err != nil || byte(r.Slot>>8) != rest[0] || r.Index.Declared() && r.Owner != 0 {
 			return r, badRow(key)
 		}
 		return r, nil
@@ -239,7 +239,8 @@ func validIndexed(ix Index, value string) bool {
 	case IndexRepo:
 		return len(value) == 8
 	}
-	return ix > 0 && ix < indexes && len(value) <= maxIndexed && strings.IndexByte(value, 0) < 0
+	return (ix > 0 && ix < indexes || ix.Declared()) && len(value) <= maxIndexed &&
+		strings.IndexByte(value, 0) < 0
 }
 
 func (r RowInfo) tail(key, rest []byte, part int) (RowInfo, error) {

@@ -87,7 +87,7 @@ func (r *ReadEntry) Validate() error {
 		return checkName("edge type", r.Type)
 	case ReadIndex:
 		if validIndexed(r.Index, indexValue(r.Index, r.Value)) && r.Index != IndexRepo &&
-			utf8.ValidString(r.Value) {
+			!r.Index.Declared() && utf8.ValidString(r.Value) {
 			return nil
 		}
 	}
@@ -144,6 +144,7 @@ type TxnPart struct {
 	Checks    []Check
 	Reads     []ReadEntry
 	Locks     []LockRequest
+	Index     IndexPart
 }
 
 // Validate tells why a transaction can never be carried out.
@@ -183,6 +184,8 @@ func (p *TxnPart) Primary() Slot {
 		return p.Checks[0].On.Vertex.ID.Slot()
 	case len(p.Reads) > 0:
 		return p.Reads[0].Vertex.Slot()
+	case len(p.Index.Reindex) > 0:
+		return p.Index.Reindex[0].Slot()
 	}
 	return 0
 }
@@ -206,13 +209,17 @@ func (p *TxnPart) Slots() (r SlotRange, ok bool) {
 	for i := range p.Locks {
 		add(p.Locks[i].Vertex.ID.Slot())
 	}
+	for _, id := range p.Index.Reindex {
+		add(id.Slot())
+	}
 	return r, ok
 }
 
 // ReadsIndex tells whether the read set has something about an index: then the part in a shard is
 // about all of the shard's slots.
 func (p *TxnPart) ReadsIndex() bool {
-	return slices.ContainsFunc(p.Reads, func(r ReadEntry) bool { return r.Kind == ReadIndex })
+	return p.Index.Everywhere() ||
+		slices.ContainsFunc(p.Reads, func(r ReadEntry) bool { return r.Kind == ReadIndex })
 }
 
 // HeldLock is a lock that a transaction needs.
@@ -236,6 +243,7 @@ func (p *TxnPart) HeldLocks(slots SlotRange) []HeldLock {
 	for i := range p.Reads {
 		p.Reads[i].locks(slots, shared)
 	}
+	p.Index.locks(slots, shared, exclusive)
 	for _, l := range p.Locks {
 		if l.Exclusive {
 			exclusive(vertexLock(l.Vertex.ID, ""))

@@ -5,6 +5,9 @@ const MaxTxnBytes = 4 << 20
 
 const partFormat = 2 // has dates, times and durations
 
+// indexPartFormat is that of a part with an IndexPart, which follows the locks.
+const indexPartFormat = 3
+
 // part writes what a transaction does in one shard.
 //
 //	+-----+--------------+-----------+----------+----------+
@@ -15,7 +18,12 @@ const partFormat = 2 // has dates, times and durations
 //	read:  kind id16, then out1 type | index1 value
 //	lock:  exclusive1 key
 func (e *encoder) part(p *TxnPart) {
-	e.Byte(partFormat)
+	if p.Index.Empty() {
+		e.Byte(partFormat)
+	} else {
+		e.Byte(indexPartFormat)
+		defer e.indexPart(&p.Index)
+	}
 	e.Uint(uint64(len(p.Mutations)))
 	for i := range p.Mutations {
 		e.mutation(&p.Mutations[i])
@@ -64,7 +72,10 @@ func (e *encoder) check(c *Check) {
 // part reads what the encoder wrote and refuses what can never be carried out.
 func (d *decoder) part(op string) (*TxnPart, error) {
 	const what = "transaction"
-	if err := d.checkVersion(op, what, partFormat); err != nil {
+	indexed := len(d.B) > 0 && d.B[0] == indexPartFormat
+	if indexed {
+		d.Byte()
+	} else if err := d.checkVersion(op, what, partFormat); err != nil {
 		return nil, err
 	}
 	p := &TxnPart{}
@@ -79,6 +90,9 @@ func (d *decoder) part(op string) (*TxnPart, error) {
 	}
 	for range d.Count(3) {
 		p.Locks = append(p.Locks, LockRequest{Exclusive: d.strictBool(), Vertex: d.ref()})
+	}
+	if indexed {
+		p.Index = d.indexPart()
 	}
 	if err := d.done(op, what); err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
 	"github.com/codegraphdb/codegraph/node/queries"
@@ -53,7 +54,13 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 			return f.node.servers.shape.Over(rows, view), rows.close
 		},
 		Index: &searchBackend{src: src}, Cost: src.cost, Close: src.close,
-		Late: func() []*queryv1.LateShard { return f.node.late(view.Late) }}, nil
+		Indexes: f.node.meta.state.Snapshot().Version() >= cluster.VersionIndexes,
+		Late:    func() []*queryv1.LateShard { return f.node.late(view.Late) }}, nil
+}
+
+// RequireIndexes implements queries.Cluster.
+func (f forQueries) RequireIndexes(ctx context.Context) error {
+	return f.node.require(ctx, cluster.VersionIndexes, "an index or a constraint")
 }
 
 // Statistics implements queries.Cluster.

@@ -29,6 +29,12 @@ func (f forTxns) DrawMany(ctx context.Context, n int) (graph.Timestamp, error) {
 	return g.At, err
 }
 
+// Claim implements txns.Claimer.
+func (f forTxns) Claim(ctx context.Context, at graph.Timestamp, part *graph.TxnPart) (
+	graph.Timestamp, error) {
+	return f.node.servers.queries.Claim(ctx, at, part)
+}
+
 // Room implements txns.Bulk.
 func (f forTxns) Room() error { return f.node.disk.Check() }
 

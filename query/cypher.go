@@ -89,7 +89,7 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	if err != nil {
 		return nil, err
 	}
-	q, err := e.plan(text, params, e.planOptions(params))
+	q, err := e.planIndexed(ctx, text, params, e.planOptions(params))
 	if err != nil {
 		return nil, err
 	}

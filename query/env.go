@@ -89,6 +89,10 @@ type Env struct {
 	Plans *Plans
 	// InvolvedOnly limits the revisions of a trailer to the repositories involved in its answer.
 	InvolvedOnly bool
+	// Indexes is set if Source has declared indexes and validates key sets.
+	Indexes bool
+	// Restricted is set if Source shows only some repositories.
+	Restricted bool
 	// Plain plans without what makes queries fast, for tests that compare the rows.
 	Plain bool
 }

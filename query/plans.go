@@ -33,6 +33,7 @@ type planKey struct {
 	plain      bool
 	statistics *statistics.Graph
 	foreign    string // the statistics of another node, encoded
+	catalog    string // encoded, if there is one
 }
 
 type kept struct {
@@ -53,6 +54,9 @@ func (p *Plans) Counts() (hits, misses uint64) {
 // plan returns the plan of a query, from the cache if it has it.
 func (e *Env) plan(text string, params map[string]Value, o plan.Options) (*plan.Query, error) {
 	key := planKey{text: text, params: paramNames(params), plain: o.Plain, statistics: o.Statistics}
+	if len(o.Catalog) > 0 {
+		key.catalog = string(o.Catalog.Encode())
+	}
 	return e.Plans.get(key, func() (*plan.Query, error) { return planWith(text, o) })
 }
 

@@ -22,7 +22,8 @@ type builtin struct {
 var builtins = func() map[string]*builtin {
 	out := map[string]*builtin{}
 	for _, b := range slices.Concat(showProcedures(), surveyProcedures(),
-		schemaProcedures(), codeProcedures(), searchProcedures(), analysisProcedures()) {
+		schemaProcedures(), codeProcedures(), searchProcedures(), analysisProcedures(),
+		catalogProcedures()) {
 		out[b.Name], signatures[b.Name] = &b, &b.Procedure
 	}
 	return out

@@ -41,7 +41,7 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	}
 	o := e.planOptions(params)
 	o.Statistics = nil // a request that is sent again must do the same on a node that has others
-	q, err := e.plan(text, params, o)
+	q, err := e.planIndexed(ctx, text, params, o)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +49,7 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 		return nil, ErrBatches
 	}
 	d := draft.New(e.Source, id)
+	d.Keyed = e.Indexes
 	c, ctx := e.beginWith(ctx, read.NewWriter(d, e.Snapshot, e.Limits))
 	defer c.cancel()
 	out := &Written{Columns: q.Columns}
@@ -65,6 +66,9 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	}
 	out.Part, out.Changes = d.Part()
 	if err := fits(out.Part); err != nil {
+		return nil, err
+	}
+	if err := e.Claim(ctx, out.Part); err != nil {
 		return nil, err
 	}
 	warnings := c.warnings(ctx, q)

@@ -38,7 +38,7 @@ func (e *Env) WriteBatches(ctx context.Context, request graph.TxnID, text string
 	}
 	o := e.planOptions(params)
 	o.Statistics = nil // see Write
-	q, err := e.plan(text, params, o)
+	q, err := e.planIndexed(ctx, text, params, o)
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +83,7 @@ func (b *batches) Run(rows [sha256.Size]byte, steps func(*read.Reader, *value.En
 	err := b.to.Commit(b.ctx, request, func(e *Env, id graph.TxnID) (*graph.TxnPart, error) {
 		last = id
 		d := draft.New(e.Source, id)
+		d.Keyed = e.Indexes
 		r := read.NewWriter(d, e.Snapshot, e.Limits)
 		defer r.Close()
 		outer := b.call.r
@@ -97,7 +98,10 @@ func (b *batches) Run(rows [sha256.Size]byte, steps func(*read.Reader, *value.En
 		}
 		var part *graph.TxnPart
 		part, changes = d.Part()
-		return part, fits(part)
+		if err := fits(part); err != nil {
+			return nil, err
+		}
+		return part, e.Claim(b.ctx, part)
 	})
 	if err == nil {
 		b.changes.Add(&changes)

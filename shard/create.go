@@ -5,10 +5,13 @@ import "github.com/codegraphdb/codegraph/graph"
 // create carries out a transaction that only makes vertices, as most do, unless something is in its
 // way: then it does nothing, and the evaluation finds out what that is.
 func (a *applier) create(c *graph.Creation, r *Result) (done bool, err error) {
-	if a.st.kinds[graph.RowLock] != 0 {
+	if a.st.kinds[graph.RowLock] != 0 || len(a.st.pending) > 0 {
 		return false, nil
 	}
 	if err := a.alone(func() bool { return a.takeCreation(c) }); err != nil {
+		return false, err
+	}
+	if catalog, err := a.catalog(); len(catalog) > 0 || err != nil {
 		return false, err
 	}
 	if done, err := a.known(&c.OnePhase, c.Slots, r); done || err != nil {

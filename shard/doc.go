@@ -45,6 +45,11 @@
 //	    have one digest at its index, or one of them is wrong (Marked).
 //	S15 The slots of a shard never change. A split or merge freezes its sources, which then refuse
 //	    every change, and derives new shards from them (Derive).
+//	S16 A transaction with a key set commits only if no other one has written a vertex that the set
+//	    finds since it began. While it is prepared, no other one can.
+//	S17 Every bucket has the catalog of declared indexes, and one transaction changes all copies. A
+//	    vertex's entries are written with it. A key under a uniqueness constraint is written only by
+//	    a transaction that claims it.
 //
 // # Keys
 //

@@ -130,6 +130,10 @@ func rowSlot(key []byte) (graph.Slot, bool) {
 	case graph.RowOwner, graph.RowSymbols, graph.RowSource, graph.RowVectors:
 		want = 1 + 2 + ownerLen + partLen
 	case graph.RowIndex:
+		if len(key) > 2 && graph.Index(key[2]).Declared() {
+			info, err := graph.ParseRow(key)
+			return info.Slot, err == nil
+		}
 		at = indexPrefixLen(key)
 		want = at + idLen + ownerLen
 		if len(key) != want || !validIndexPrefix(key[:at]) || key[at] != key[1] {

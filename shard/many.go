@@ -42,6 +42,9 @@ func (b *batched) take(t *graph.OnePhase) (apart bool) {
 	for i := range t.Part.Reads {
 		b.touch([16]byte(t.Part.Reads[i].Vertex), &apart)
 	}
+	for _, id := range t.Part.Index.Reindex {
+		b.touch([16]byte(id), &apart)
+	}
 	return apart && !t.Part.ReadsIndex()
 }
 

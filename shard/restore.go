@@ -95,6 +95,7 @@ func (a *applier) restoreRows(block []byte) error {
 		a.s.watcher.Drop()
 	}
 	a.wrote = true
+	a.forgetCatalog()
 	stored := true // blocks arrive in order, so every row after the first new one is new
 	return rowblock.Each(block, func(key, value []byte) (err error) {
 		if stored {

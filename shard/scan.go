@@ -16,8 +16,13 @@ const scanBatch = 256
 //
 // A cursor is the key of the last index row looked at, without its owner.
 func (v *View) Scan(ctx context.Context, spec *graph.ScanSpec) ([]graph.Vertex, []byte, error) {
-	if spec.Index.Derived() {
+	switch {
+	case spec.Index.Derived():
 		return v.scanDerived(ctx, spec)
+	case spec.Index == graph.IndexKeys, spec.Index == graph.IndexLabelled:
+		return v.scanKeys(ctx, spec)
+	case spec.Index == graph.IndexCatalog:
+		return v.scanCatalog()
 	}
 	c, err := v.newScan(spec)
 	if err != nil {

@@ -51,6 +51,7 @@ func (x *evaluation) stage(t *graph.Prepare) error {
 		}
 		return x.a.set(graph.StagedRowKey(slot, t.Txn, key), staged)
 	}
+	x.holdKeys()
 	for _, key := range slices.Sorted(maps.Keys(x.rows)) {
 		if err := put([]byte(key), x.rows[key]); err != nil {
 			return err
@@ -99,7 +100,7 @@ func (a *applier) unstageRow(key, value []byte, n int, commit graph.Timestamp) e
 	switch {
 	case row[0] == graph.RowLock:
 		return a.drop(row, content)
-	case commit == 0:
+	case commit == 0, isIndexRow(row, graph.IndexHeldKeys):
 		return nil
 	}
 	return a.putVersion(row, content, commit)
@@ -110,6 +111,9 @@ func (a *applier) putVersion(row, value []byte, commit graph.Timestamp) error {
 	slot, ok := rowSlot(row)
 	if !ok {
 		return errorf("Apply", graph.KindCorrupt, "row key %x is malformed", row)
+	}
+	if isIndexRow(row, graph.IndexCatalog) {
+		a.forgetCatalog()
 	}
 	a.watch(row, commit)
 	a.key = appendVersion(append(a.key[:0], row...), commit)

@@ -41,6 +41,7 @@ type state struct {
 	kinds       map[byte]int64
 	pending     map[graph.TxnID]*graph.TxnRecord // staged here, not resolved
 	marks       []Totals                         // not stored: see Marked
+	catalog     *graph.Catalog                   // cached; nil: not read yet
 }
 
 func newState() *state {

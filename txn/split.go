@@ -44,14 +44,19 @@ func Split(p *graph.TxnPart, shards []graph.ShardRange) ([]Part, error) {
 		t := at(r.Vertex.Slot())
 		t.Reads = append(t.Reads, r)
 	}
+	for _, id := range p.Index.Reindex {
+		t := at(id.Slot())
+		t.Index.Reindex = append(t.Index.Reindex, id)
+	}
 	if lost != nil {
 		return nil, lost
 	}
 	var out []Part
 	for i := range parts {
 		t := &parts[i]
+		t.Index.Keys, t.Index.Catalog = p.Index.Keys, p.Index.Catalog
 		slots, touched := t.Slots()
-		if !touched && len(t.Reads) == 0 {
+		if !touched && !t.ReadsIndex() {
 			continue
 		}
 		if t.ReadsIndex() {

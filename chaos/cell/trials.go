@@ -48,6 +48,7 @@ func Trials() []Trial {
 		rounds(planted.EarlyRevision, "W7", "kill", 6, "revision"),
 		timed(planted.NoLatch, "W1", "none", 25, "register"),
 		timed(planted.DedupeOff, "W9", "none", 25, "applied-once"),
+		timed(planted.KeysUnchecked, "W11", "none", 15, "upsert"),
 		timed(planted.IgnoreLocks, "W3", "none", 15, "bank"),
 		timed(planted.DropReverse, "W5", "none", 10, "edge"),
 		timed(planted.ForgetDecision, "W3", "none", 15, "bank"),

@@ -102,11 +102,14 @@ func known() map[string]func() Workload {
 		"W8":  func() Workload { return &sessions{} },
 		"W9":  func() Workload { return &upserts{} },
 		"W10": func() Workload { return &revisions{ranked: true} },
+		"W11": func() Workload { return &uniqueKeys{} },
 	}
 }
 
 // Names lists the workloads.
-func Names() []string { return []string{"W1", "W10", "W2", "W3", "W5", "W6", "W7", "W8", "W9"} }
+func Names() []string {
+	return []string{"W1", "W10", "W11", "W2", "W3", "W5", "W6", "W7", "W8", "W9"}
+}
 
 // New makes a workload.
 func New(name string) (Workload, error) {

@@ -28,4 +28,5 @@ const (
 	UnscopedInEdges Bug = "unscoped-in-edges" // a restricted reader sees all incoming edges
 	WriteFrozen     Bug = "write-frozen"      // a shard takes writes while it is being split or merged
 	MergeForgets    Bug = "merge-forgets"     // a merge loses outcomes below a watermark
+	KeysUnchecked   Bug = "keys-unchecked"    // two transactions may write one key
 )

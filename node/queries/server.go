@@ -31,6 +31,8 @@ type Cluster interface {
 	Await(ctx context.Context, token uint64) (behind []string)
 	// Statistics say what the graph is like; nil: nothing is known of it.
 	Statistics() *statistics.Graph
+	// RequireIndexes fails unless the cluster version has declared indexes.
+	RequireIndexes(ctx context.Context) error
 	// Others lists the other nodes.
 	Others() []string
 	// Peer connects to one of them.
@@ -44,6 +46,8 @@ type Reading struct {
 	Index    search.Backend
 	// Fork opens Source once more, for another goroutine.
 	Fork func() (src query.Source, close func())
+	// Indexes is set if the cluster version has declared indexes.
+	Indexes bool
 	// Cost returns how many shards were read, and how many of them on other nodes.
 	Cost func() (shards, remote uint32)
 	// Late lists the shards that the view did not wait for.
@@ -141,7 +145,8 @@ func (q *question) open(ctx context.Context, o *queryv1.ReadOptions) (err error)
 	}
 	q.env = &query.Env{Source: q.reading.Source, Snapshot: q.reading.Snapshot, Limits: limits,
 		Procedures: q.procedure, Plans: q.server.plans, Index: q.reading.Index, Fork: q.reading.Fork,
-		Statistics: q.server.statistics(ctx), InvolvedOnly: o.GetInvolvedRevisionsOnly()}
+		Statistics: q.server.statistics(ctx), InvolvedOnly: o.GetInvolvedRevisionsOnly(),
+		Indexes: q.reading.Indexes, Restricted: !auth.From(ctx).ReadsAll()}
 	return nil
 }
 

@@ -53,6 +53,9 @@ func (s *Server) Execute(req *queryv1.ExecuteRequest,
 			t, err = q.env.Execute(ctx, req.GetQuery(), params, out)
 		}
 	}
+	if schema, ok := errors.AsType[*query.SchemaError](err); ok {
+		return q.changeSchema(ctx, req, schema, params, out.send)
+	}
 	if errors.Is(err, query.ErrWrites) {
 		return q.write(ctx, req, errors.Is(err, query.ErrBatches), params, out.send)
 	}
@@ -201,7 +204,16 @@ func notRepeatable() error {
 func (s *Server) Explain(ctx context.Context, req *queryv1.ExplainRequest) (
 	*queryv1.ExplainResponse, error) {
 	env := &query.Env{Procedures: s.procedure, Statistics: s.statistics(ctx)}
-	text, err := env.Explain(req.GetQuery())
+	done := func() {}
+	defer func() { done() }()
+	text, err := env.ExplainIndexed(ctx, req.GetQuery(), func() (*query.Env, error) {
+		reading, err := s.Cluster.Open(ctx, writeOptions(nil, 0))
+		if err != nil {
+			return nil, err
+		}
+		done = reading.Close
+		return &query.Env{Source: reading.Source, Indexes: reading.Indexes}, nil
+	})
 	if err != nil {
 		return nil, wire.Describe(err)
 	}

@@ -112,7 +112,7 @@ func (l *Local) many(ctx context.Context, reqs []*writev1.MutateRequest,
 	shards := l.cluster.Shards()
 	slow := func(j *job, here bool) {
 		l.tasks.Go(func() {
-			commit, err := l.do(ctx, j.id, j.start, j.part)
+			commit, err := l.mutate(ctx, j)
 			answer(j, commit, err, here)
 		})
 	}

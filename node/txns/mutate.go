@@ -28,7 +28,7 @@ func (s *Server) Mutate(ctx context.Context, req *writev1.MutateRequest) (
 	if err := s.local.cluster.Enable(ctx); err != nil {
 		return nil, err
 	}
-	commit, err := s.local.do(ctx, j.id, j.start, j.part)
+	commit, err := s.local.mutate(ctx, j)
 	if err != nil {
 		return nil, err
 	}

@@ -80,6 +80,9 @@ func (r *Reader) open(ctx context.Context, keys []txn.Range,
 			return nil, err
 		}
 		for i := range list {
+			if i > 0 && list[i].Txn == list[i-1].Txn { // its locks went together
+				continue
+			}
 			if err := r.ld.clear(ctx, &list[i]); err != nil {
 				return nil, err
 			}
@@ -97,6 +100,15 @@ func (r *Reader) openFor(ctx context.Context, ids []graph.VertexID) (*shard.View
 
 func (r *Reader) openAll(ctx context.Context) (*shard.View, error) {
 	return r.open(ctx, []txn.Range{everything()}, (*shard.View).AllLocks)
+}
+
+// openScan waits for all writes, unless only the catalog is read.
+func (r *Reader) openScan(ctx context.Context, s *graph.ScanSpec) (*shard.View, error) {
+	if s.Index != graph.IndexCatalog {
+		return r.openAll(ctx)
+	}
+	bucket := byte(r.Shard().Descriptor().Slots.Lo >> 8)
+	return r.openFor(ctx, []graph.VertexID{graph.CatalogID(bucket)})
 }
 
 // Lookup returns vertices.
@@ -123,7 +135,7 @@ func (r *Reader) Expand(ctx context.Context, ids []graph.VertexID, s *graph.Expa
 
 // Scan returns vertices that an index holds.
 func (r *Reader) Scan(ctx context.Context, s *graph.ScanSpec) ([]graph.Vertex, []byte, error) {
-	v, err := r.openAll(ctx)
+	v, err := r.openScan(ctx, s)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -69,7 +69,7 @@ func (l *Local) attempt(ctx context.Context, request graph.TxnID, n uint64, once
 	}
 	id := attemptID(request, "write", n)
 	part, start, err := run(ctx, id, at)
-	if err != nil || len(part.Mutations) == 0 {
+	if err != nil || len(part.Mutations) == 0 && part.Index.Empty() {
 		return start, err
 	}
 	commit, err := l.do(ctx, txn.ID(id), start, part)
@@ -108,7 +108,8 @@ func (l *Local) claim(ctx context.Context, id graph.TxnID) (graph.Timestamp, err
 // inTheWay tells whether an error is about another transaction, so that beginning again may help.
 func inTheWay(err error) bool {
 	switch graph.ReasonOf(err) {
-	case graph.ReasonLocked, graph.ReasonChanged, graph.ReasonEnded, graph.ReasonTooOld:
+	case graph.ReasonLocked, graph.ReasonChanged, graph.ReasonEnded, graph.ReasonTooOld,
+		graph.ReasonUnclaimed:
 		return true
 	}
 	return false

@@ -92,6 +92,7 @@ func (d *Draft) SetVertex(ctx context.Context, id graph.VertexID, c *Change) (*g
 	if err := m.Validate(); err != nil {
 		return nil, err
 	}
+	d.changed = append(d.changed, id)
 	if v.ref.Made() {
 		next, _, err := m.ApplyVertex(v.now)
 		if err == nil {

@@ -6,6 +6,7 @@
 //	change.go  what the clauses that write ask for
 //	delete.go  DELETE and DETACH DELETE
 //	reads.go   what the transaction relies on
+//	keys.go    the keys that MERGE looked for
 //	part.go    the transaction
 //
 // Invariants:

@@ -17,6 +17,9 @@ type Source interface {
 
 // Draft is a Source with changes. It serves one goroutine.
 type Draft struct {
+	// Keyed is set if shards validate key sets.
+	Keyed bool
+
 	src Source
 	txn graph.TxnID
 
@@ -33,6 +36,11 @@ type Draft struct {
 	noted     []graph.ReadEntry // while recording
 	reads     map[graph.ReadEntry]bool
 	entries   []graph.ReadEntry // of reads, in their order
+
+	muted     bool             // see MuteScans
+	notedKeys []soughtKeys     // while recording
+	sought    []soughtKeys     // in the read set
+	changed   []graph.VertexID // see Changed
 }
 
 // vertex is one that the statement has made or may change.
@@ -79,7 +87,7 @@ func (d *Draft) hold(ctx context.Context, ids []graph.VertexID) error {
 
 func (d *Draft) know(v *vertex) {
 	d.vertices[v.ref.ID] = v
-	d.order = append(d.order, v)
+	d.order, d.changed = append(d.order, v), append(d.changed, v.ref.ID)
 }
 
 // Lookup implements Source.
@@ -133,7 +141,7 @@ func (d *Draft) Scan(ctx context.Context, spec *graph.ScanSpec,
 		}
 		return stop
 	})
-	if err != nil || stop != nil {
+	if err != nil || stop != nil || spec.Index == graph.IndexKeys {
 		return err
 	}
 	var own []graph.Vertex

@@ -52,7 +52,7 @@ func (d *Draft) Part() (*graph.TxnPart, Changes) {
 		}
 	}
 	if len(p.Mutations) > 0 {
-		p.Reads = d.relied()
+		p.Reads, p.Index.Keys = d.relied(), d.keySets()
 	}
 	return p, c
 }

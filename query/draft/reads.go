@@ -5,7 +5,7 @@ import (
 )
 
 // Record begins to note what is read.
-func (d *Draft) Record() { d.recording, d.noted = true, nil }
+func (d *Draft) Record() { d.recording, d.noted, d.notedKeys = true, nil, nil }
 
 // Recorded ends that. With keep, what was read goes into the read set: MERGE needs it where it
 // found nothing, which must still be so when the transaction commits.
@@ -14,6 +14,7 @@ func (d *Draft) Recorded(keep bool) {
 	if !keep {
 		return
 	}
+	d.keepKeys()
 	for _, r := range d.noted {
 		d.enter(r)
 	}
@@ -46,7 +47,7 @@ func (d *Draft) enter(r graph.ReadEntry) {
 func (d *Draft) NoteScan(spec *graph.ScanSpec) error {
 	entry := graph.ReadEntry{Kind: graph.ReadIndex, Index: spec.Index, Value: spec.Value}
 	switch {
-	case !d.recording || spec.Index.Derived():
+	case !d.recording || d.muted || spec.Index.Derived():
 		return nil
 	case spec.Index == graph.IndexKind && spec.Kinds != 0:
 		entry.Index = graph.IndexLabel

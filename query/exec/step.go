@@ -46,6 +46,9 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 	case *plan.IndexScan:
 		return newScanStep(f, &plan.LabelScan{To: op.To, Labels: op.Labels, Repo: op.Repo}, op), nil
 	case *plan.LabelScan:
+		if op.Key != nil {
+			return newKeyStep(f, op), nil
+		}
 		if len(op.Join) > 0 {
 			return newJoinStep(f, op), nil
 		}

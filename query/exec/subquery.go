@@ -11,7 +11,8 @@ type body struct {
 	x     *run
 	op    *plan.Body
 	parts []step
-	batch batch // at hand
+	batch batch    // at hand
+	keyed *keyStep // its first lookup by key, if any
 }
 
 // newBody builds the steps of a subquery; they lead to end.

@@ -237,6 +237,7 @@ type mergeStep struct {
 	need  *plan.Need
 	sub   *body
 	found []row
+	waits []batch
 }
 
 func newMergeStep(f flow, op *plan.Merge) (*mergeStep, error) {
@@ -248,7 +249,34 @@ func newMergeStep(f flow, op *plan.Merge) (*mergeStep, error) {
 	return s, err
 }
 
+// push holds rows back, as the Gate before it did, so that their keys are looked up together.
 func (s *mergeStep) push(b batch) error {
+	s.waits = append(s.waits, b)
+	return nil
+}
+
+func (s *mergeStep) finish() error {
+	waits := s.waits
+	if s.waits = nil; s.sub.keyed != nil {
+		if err := s.sub.keyed.announce(waits); err != nil {
+			return err
+		}
+	}
+	for _, b := range waits {
+		if err := s.x.push((*mergeRows)(s), b); err != nil {
+			return err
+		}
+	}
+	return s.flow.finish()
+}
+
+// mergeRows is a mergeStep that has all its rows.
+type mergeRows mergeStep
+
+func (*mergeRows) finish() error { return nil }
+
+func (m *mergeRows) push(b batch) error {
+	s := (*mergeStep)(m)
 	if err := s.x.prepare(b, s.need); err != nil {
 		return err
 	}

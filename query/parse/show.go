@@ -14,6 +14,9 @@ var shows = []struct {
 	{[]string{"QUERIES"}, "dbms.listQueries"},
 	{[]string{"PROCEDURES", "PROCEDURE"}, "dbms.procedures"},
 	{[]string{"FUNCTIONS", "FUNCTION", "ALL FUNCTIONS", "BUILT IN FUNCTIONS"}, "dbms.functions"},
+	{[]string{"INDEXES", "INDEX", "ALL INDEXES", "RANGE INDEXES"}, "db.indexes"},
+	{[]string{"CONSTRAINTS", "CONSTRAINT", "ALL CONSTRAINTS", "UNIQUE CONSTRAINTS",
+		"UNIQUENESS CONSTRAINTS"}, "db.constraints"},
 }
 
 // Shown reports whether a procedure is what a SHOW command stands for.

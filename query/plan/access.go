@@ -31,6 +31,9 @@ func (m *matchPlan) access(v *patVertex) access {
 			best = a
 		}
 	}
+	if keyed, ok := m.keyAccess(v, best); ok {
+		return keyed
+	}
 	if scan, ok := best.op.(*LabelScan); ok {
 		if scan.Join = m.joinKeys(v); len(scan.Join) > 0 {
 			best.cost = min(best.cost, costName)

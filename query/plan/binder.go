@@ -58,6 +58,9 @@ type shared struct {
 	width   int // slots of the rows of this part
 	calls   bool
 	writes  bool // a clause since this was reset changes the graph
+	merging bool // the pattern at hand is that of a MERGE
+	keyed   bool // see Query.Keyed
+	indexes bool // see Query.Indexes
 	doubts  []Doubt
 	known   *estimator // has followed the patterns so far; nil without statistics
 

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/check"
@@ -18,6 +19,8 @@ type Options struct {
 	Plain bool
 	// Statistics say what the graph is like; nil: nothing is known of it.
 	Statistics *statistics.Graph
+	// Catalog has the declared indexes.
+	Catalog graph.Catalog
 }
 
 // Make judges a parsed query and plans it. The error is a *parse.Error.
@@ -70,7 +73,7 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 		}
 		q.Parts = append(q.Parts, part)
 	}
-	q.Calls, q.Doubts = s.calls, s.doubts
+	q.Calls, q.Doubts, q.Keyed, q.Indexes = s.calls, s.doubts, s.keyed, s.indexes
 	q.estimate(o.Statistics)
 	return q, nil
 }

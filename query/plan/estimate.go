@@ -66,6 +66,9 @@ func (e *estimator) step(op Op, rows float64) float64 {
 		return rows * min(found, e.vertices(op.Labels))
 	case *LabelScan:
 		e.labels[op.To.N] = op.Labels
+		if op.Key != nil {
+			return rows
+		}
 		if len(op.Join) > 0 {
 			e.work, e.found = float64(e.work+e.vertices(op.Labels)), op.Join[0].Row
 			return rows * min(costName, e.vertices(op.Labels))

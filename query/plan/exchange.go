@@ -18,7 +18,8 @@ type cut struct {
 // finds. Out are the slots that the part returns.
 func (b *binder) distribute(ops []Op, out []*Slot) []Op {
 	c := &cut{binder: b, home: slotSet{}}
-	if len(ops) == 0 || !c.scans(ops[0]) {
+	// Shards plan a fragment again, and have no catalog for that.
+	if len(ops) == 0 || b.indexes || !c.scans(ops[0]) {
 		return ops
 	}
 	// Edges that are only followed make more rows: such steps at the end stay out.
@@ -52,7 +53,7 @@ func (c *cut) scans(op Op) bool {
 	switch op := op.(type) {
 	case *LabelScan:
 		c.home[op.To.N], c.bound = true, []*Slot{op.To}
-		return c.computes(op.Repo)
+		return op.Key == nil && c.computes(op.Repo)
 	case *IndexScan:
 		c.home[op.To.N], c.bound = true, []*Slot{op.To}
 		return op.Match != graph.MatchExact && c.computes(op.Repo, op.By)

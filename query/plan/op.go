@@ -18,6 +18,8 @@ type Query struct {
 	Writes   bool    // it changes the graph
 	Batches  bool    // in several transactions
 	Calls    bool    // edges of type CALLS are followed
+	Keyed    bool    // a declared index could serve it
+	Indexes  bool    // one does
 	Doubts   []Doubt // names that the schema does not have
 
 	rows map[Op]float64 // that steps are expected to give; nil without statistics
@@ -68,6 +70,7 @@ type LabelScan struct {
 	Labels *Labels
 	Repo   Expr
 	Join   []JoinKey
+	Key    *KeyLookup // if not nil, there is neither Repo nor Join
 }
 
 // JoinKey is an equality between something of the scanned vertex and something of the row.

@@ -237,6 +237,9 @@ func equals(many bool) string {
 }
 
 func (op *LabelScan) what() string {
+	if op.Key != nil {
+		return "find " + element(op.To, op.Labels) + op.Key.text()
+	}
 	if len(op.Join) == 0 {
 		return "scan " + element(op.To, op.Labels)
 	}

@@ -169,7 +169,9 @@ func (b *binder) merge(c *ast.Merge) Op {
 	ast.PathExprs(&c.Path, func(e ast.Expr) { op.Props = append(op.Props, b.expr(e)) })
 	before := b.takePending()
 	b.subquery(b.scope, func(inner *binder) {
+		b.merging = true
 		ops, _ := inner.match([]ast.Path{c.Path}, nil)
+		b.merging = false
 		op.Body = &Body{Parts: [][]Op{ops}, Row: inner.row}
 	})
 	op.Create = b.create([]ast.Path{c.Path}, there)
