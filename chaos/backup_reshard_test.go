@@ -14,6 +14,7 @@ func TestBackupAcrossSplitAndMerge(t *testing.T) {
 	source.ingest(newTree(t, "still", 20, 8)) // large, so the next backup is incremental
 	source.ingest(repo)
 	source.rows(0, openAccounts)
+	source.rows(0, "CREATE CONSTRAINT FOR (a:Account) REQUIRE a.n IS UNIQUE")
 	source.command(0, "full", "backup", "create", "--to", location, "--wait")
 	for i, change := range [][]string{{"split", "1"}, {"merge", "4", "2"}} {
 		source.ingest(repo)
@@ -30,6 +31,14 @@ func TestBackupAcrossSplitAndMerge(t *testing.T) {
 	target := startManaged(t, 1, "--shards=3")
 	target.command(0, "done", "restore", "--from", location, "--wait")
 	target.wantGraph(0, want)
+	const lookup = "MATCH (a:Account) WHERE a.n IN range(0, 99) RETURN count(a)"
+	if got, want := target.rows(0, lookup), source.rows(0, lookup); fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("the restored index finds %v, want %v", got, want)
+	}
+	target.command(0, "ONLINE", "query", "SHOW CONSTRAINTS")
+	if target.cgctl(t.Context(), "query", "CREATE (:Account {n: 2})").wait() == 0 {
+		t.Error("the restored constraint allows a duplicate")
+	}
 
 	source.kill(0)
 	recovered, _ := source.recoverFrom(source.DataDir(0))

@@ -20,6 +20,7 @@
 //	revision  W7  every read shows one revision, new enough (E4), walks see the same one (E14)
 //	session   W8  a session never goes backwards and sees its own writes (E5)
 //	upsert    W9  one id per key (E11), every operation is applied at most once (E12)
+//	          W11 one id per key, by MERGE and under a uniqueness constraint
 //	every run     digests (E6), liveness (E15), statistics, rate, effects, logs, outages
 //
 // Invariants:
