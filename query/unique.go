@@ -10,8 +10,8 @@ import (
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
-// rewrite is a vertex before and after a transaction. Where it does not exist, it is empty.
-type rewrite struct{ before, after graph.Vertex }
+// writtenVertex is a vertex before and after a transaction. Where it does not exist, it is empty.
+type writtenVertex struct{ before, after graph.Vertex }
 
 // Claim checks a transaction against the uniqueness constraints at the snapshot, and adds the keys
 // that it gives to vertices. Shards then make sure that no other transaction has taken them since.
@@ -27,16 +27,16 @@ func (e *Env) Claim(ctx context.Context, part *graph.TxnPart) error {
 	if err != nil || len(catalog) == 0 {
 		return err
 	}
-	written, err := e.rewrites(ctx, part)
+	written, err := e.writtenVertices(ctx, part)
 	for i := 0; err == nil && i < len(catalog); i++ {
 		err = e.claim(ctx, &catalog[i], written, part)
 	}
 	return err
 }
 
-// rewrites returns the vertices that a transaction writes.
-func (e *Env) rewrites(ctx context.Context, part *graph.TxnPart) ([]rewrite, error) {
-	var out []rewrite
+// writtenVertices returns the vertices that a transaction writes.
+func (e *Env) writtenVertices(ctx context.Context, part *graph.TxnPart) ([]writtenVertex, error) {
+	var out []writtenVertex
 	var stored []graph.VertexID
 	places := map[graph.VertexID]int{}
 	for _, m := range part.Mutations {
@@ -44,7 +44,7 @@ func (e *Env) rewrites(ctx context.Context, part *graph.TxnPart) ([]rewrite, err
 		if _, known := places[id]; known || m.On.IsEdge() {
 			continue
 		}
-		places[id], out = len(out), append(out, rewrite{before: graph.Vertex{ID: id}})
+		places[id], out = len(out), append(out, writtenVertex{before: graph.Vertex{ID: id}})
 		if m.Kind == graph.MutateSet {
 			stored = append(stored, id)
 		}
@@ -56,7 +56,7 @@ func (e *Env) rewrites(ctx context.Context, part *graph.TxnPart) ([]rewrite, err
 		}
 		for i, v := range found {
 			v.ID = ids[i]
-			out[places[v.ID]] = rewrite{v, v}
+			out[places[v.ID]] = writtenVertex{v, v}
 		}
 	}
 	for _, m := range part.Mutations {
@@ -77,7 +77,7 @@ func (e *Env) rewrites(ctx context.Context, part *graph.TxnPart) ([]rewrite, err
 	return out, nil
 }
 
-func (e *Env) claim(ctx context.Context, d *graph.IndexDef, written []rewrite,
+func (e *Env) claim(ctx context.Context, d *graph.IndexDef, written []writtenVertex,
 	part *graph.TxnPart) error {
 	var keys []string
 	taken, own := keyValues{}, map[graph.VertexID]bool{}
