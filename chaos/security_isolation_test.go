@@ -248,6 +248,8 @@ func isolationProbes(keys []string, hiddenRevision string, seed uint64,
 			unaryProbe(&queryv1.CalleesRequest{Ref: ref, Options: o}, (*client).Callees),
 			unaryProbe(&queryv1.ImpactRequest{Ref: ref, Options: o}, (*client).Impact),
 			unaryProbe(&queryv1.FindPathRequest{From: ref, To: to, Options: o}, (*client).FindPath),
+			unaryProbe(&queryv1.PlanRefactoringRequest{Ref: ref, Options: o,
+				Refactoring: queryv1.Refactoring_REFACTORING_DELETE}, (*client).PlanRefactoring),
 			unaryProbe(&queryv1.SearchRequest{SimilarTo: ref, Options: o}, (*client).Search),
 			unaryProbe(ref, func(c *client, ctx context.Context, r *queryv1.SymbolRef) (
 				*queryv1.Symbol, error) {
@@ -261,6 +263,16 @@ func isolationProbes(keys []string, hiddenRevision string, seed uint64,
 				(*client).Search))
 	}
 	for _, repo := range []string{"team/a", "zebra/b", "missing"} {
+		scope := &queryv1.AnalysisScope{Repo: repo}
+		all = append(all,
+			unaryProbe(&queryv1.FindDeadCodeRequest{Scope: scope, IncludeExported: true, Options: o},
+				(*client).FindDeadCode),
+			unaryProbe(&queryv1.GetArchitectureRequest{Scope: scope, Options: o}, (*client).GetArchitecture),
+			unaryProbe(&queryv1.DiffRevisionsRequest{Repo: repo, Base: hiddenRevision, Options: o},
+				(*client).DiffRevisions),
+			unaryProbe(&queryv1.CheckChangeRequest{Repo: repo, Options: o, Rules: []*queryv1.PolicyRule{{
+				Id: "all", Kind: &queryv1.PolicyRule_Cypher_{Cypher: &queryv1.PolicyRule_Cypher{
+					Query: "MATCH (n) RETURN n ORDER BY n.key"}}}}}, (*client).CheckChange))
 		all = append(all, isolationProbe{"export " + repo,
 			func(ctx context.Context, c *client) (out []proto.Message, _ error) {
 				for m, err := range c.Export(ctx, &queryv1.ExportRequest{Repo: repo, Options: o}) {

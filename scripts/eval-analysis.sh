@@ -15,7 +15,7 @@ for tool in golang.org/x/tools/cmd/{deadcode,goimports}@v0.54.0 \
 	[[ -x $GOBIN/$(basename "${tool%@*}") ]] || go install "$tool"
 done
 [[ -x $GOBIN/node_modules/.bin/tsc ]] ||
-	npm install --prefix "$GOBIN" --ignore-scripts --no-audit --no-fund --loglevel=error typescript@5.9.3
+	npm install --prefix "$GOBIN" --ignore-scripts --no-audit --no-fund --loglevel=error typescript@7.1.2
 if [[ ! -x $GOBIN/venv/bin/check-jsonschema ]]; then
 	python3 -m venv "$GOBIN/venv"
 	"$GOBIN/venv/bin/pip" install -q check-jsonschema==0.33.0

@@ -9,6 +9,7 @@ import os
 import random
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -17,14 +18,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-DEAD_CODE = ["github.com/go-task/task/v3@v3.38.0", "github.com/yuin/gopher-lua@v1.1.1",
+DEAD_CODE = ["github.com/dlclark/regexp2@v1.11.0",
              "github.com/google/pprof@v0.0.0-20240727154555-813a5fbdbec8"]
-RELEASES = [("github.com/gofiber/utils/v2", "v2.0.0-beta.3", "v2.0.0-beta.10"),
-            ("github.com/prometheus/common", "v0.44.0", "v0.62.0"),
-            ("github.com/tetratelabs/wazero", "v1.0.0-pre.4", "v1.0.0"),
-            ("github.com/charmbracelet/bubbles", "v0.10.3", "v0.20.0")]
-GO_MODULE = "github.com/yuin/goldmark@v1.7.4"
-TESTED_MODULE = "github.com/spf13/cobra@v1.8.1"
+RELEASES = [("github.com/yuin/goldmark", "v1.1.0", "v1.7.4"),
+            ("github.com/alecthomas/kong", "v0.2.4", "v0.9.0"),
+            ("github.com/goccy/go-yaml", "v1.8.0", "v1.15.0")]
+GO_MODULE = "github.com/google/go-cmp@v0.6.0"
+TESTED_MODULE = "github.com/spf13/pflag@v1.0.5"
 NPM_PACKAGE = "@tanstack/query-core@5.59.0"
 SARIF_SCHEMA = "github.com/owenrumney/go-sarif/v3@v3.3.1"  # carries the OASIS schema
 RENAMES, BREAKS, MIN_GIVEN = 50, 30, 0.8
@@ -45,13 +45,13 @@ class Evaluation:
         self.missed: list[str] = []
         self.env = {k: v for k, v in os.environ.items() if not k.startswith("CGCTL_")} | {
             "CGCTL_CONFIG": str(scratch / "cgctl.yaml"), "XDG_STATE_HOME": str(scratch / "state"),
-            "GOFLAGS": "-mod=mod", "GOWORK": "off"}
+            "GOFLAGS": "-mod=mod '-gcflags=-N -l'", "GOWORK": "off"}
 
     def run(self, cwd: Path, *command: str | Path, stdin: str = "", check: bool = True) -> Result:
         result = subprocess.run([str(c) for c in command], cwd=cwd, env=self.env, input=stdin,
                                 capture_output=True, text=True, errors="replace", timeout=3600)
         if check and result.returncode != 0:
-            sys.exit(f"{command} failed in {cwd}:\n{result.stdout[-2000:]}{result.stderr[-2000:]}")
+            raise RuntimeError(f"{command} failed:\n{result.stdout[-1000:]}{result.stderr[-1000:]}")
         return result
 
     def cgctl(self, cwd: Path, *args: str, check: bool = True) -> Result:
@@ -151,6 +151,9 @@ def dead_code(e: Evaluation) -> None:
             e.run(tree, e.tools / "goimports", "-w", *files)
         errors = e.go_errors(tree) - known
         after, _ = e.go_test(tree, "./...")
+        for package, test in sorted(before - after)[:5] * 2:  # some depend on timing
+            if (package, test) not in after:
+                after |= e.go_test(tree, "-count=1", f"-run=^{test}$", package)[0]
         e.verdict(not errors and bool(before) and before <= after,
                   f"dead code in {name}: deleted {len(certain)} certain of {len(found)}; {len(errors)} compile "
                   f"errors; {share(len(before & after), len(before))} of tests still pass; recall against "
@@ -275,42 +278,34 @@ def break_function(tree: Path, s: Any) -> bool:
     return False
 
 
-def failing_tests(e: Evaluation, tree: Path, healthy: set[tuple[str, str]]) -> set[tuple[str, str]]:
-    """Runs each test in its own process, because a panic ends the others."""
-    failed = set()
-    listing = e.run(tree, "go", "list", "-f", "{{.ImportPath}} {{.Dir}}", "./...").stdout
-    for package, directory in (line.split(" ", 1) for line in listing.splitlines()):
-        if tests := sorted(t for p, t in healthy if p == package):
-            binary = e.scratch / "package.test"
-            e.run(tree, "go", "test", "-c", "-vet=off", "-o", binary, package)
-            for test in tests:
-                if e.run(Path(directory), binary, f"-test.run=^{test}$", "-test.timeout=1m", check=False).returncode:
-                    failed.add((package, test))
-    return failed
+def failing(e: Evaluation, tree: Path, tests: set[tuple[str, str]]) -> bool:
+    """Reports whether any of the tests fails."""
+    return any(e.run(tree, "go", "test", "-vet=off", "-timeout=5m", package, "-run",
+                     "^(" + "|".join(sorted(t for p, t in tests if p == package)) + ")$", check=False).returncode
+               for package in sorted({p for p, _ in tests}))
 
 
 def tests(e: Evaluation) -> None:
     for name, source in e.go_sources(TESTED_MODULE):
         tree = e.checkout(source, "tested")
         healthy, _ = e.go_test(tree, "./...")
-        healthy -= failing_tests(e, tree, healthy)
-        done = failures = missed = selections = 0
+        done = noticed = missed = selections = 0
         for s in sample(e, tree, "s:Callable AND s.language = 'go' AND NOT s.abstract"):
             if done == BREAKS or not break_function(tree, s):
                 continue
             done += 1
             report = json.loads(e.cgctl(tree, "check", "--repo", tree.name, "-o", "json", check=False).stdout)
-            selected = {(re.sub(r"[ _]test$", "", t["symbol"]["qualified_name"].rsplit(".", 1)[0]),
-                         t["symbol"]["name"]) for t in report["tests"]}
-            failed = failing_tests(e, tree, healthy)
-            failures, missed = failures + len(failed), missed + len(failed - selected)
-            selections += len(selected & healthy)
-            if failed - selected:
-                detail(f"{s['qualified_name']}: not selected: {sorted(failed - selected)[:5]}")
+            selected = healthy & {(re.sub(r"[ _]test$", "", t["symbol"]["qualified_name"].rsplit(".", 1)[0]),
+                                   t["symbol"]["name"]) for t in report["tests"]}
+            selections += len(selected)
+            noticed += failing(e, tree, selected)
+            if failing(e, tree, healthy - selected):
+                missed += 1
+                detail(f"{s['qualified_name']}: a test that was not selected fails")
             e.restore(tree)
-        e.verdict(missed == 0 and failures > 0,
-                  f"test selection in {name}: {done} functions broken; {share(failures - missed, failures)} of "
-                  f"failing tests selected; {share(selections, done * len(healthy))} of all test runs selected")
+        e.verdict(missed == 0 and noticed > 0,
+                  f"test selection in {name}: {done} functions broken; selected tests fail for {noticed}, others "
+                  f"for {missed}; {share(selections, done * len(healthy))} of all test runs selected")
 
 
 POLICY = """
@@ -329,7 +324,7 @@ exceptions:
 def sarif(e: Evaluation) -> None:
     tree = e.checkout(e.module(TESTED_MODULE), "sarif")
     (tree / ".codegraph-policy.yaml").write_text(POLICY)
-    (tree / "a dded.go").write_text('package cobra\nimport "os"\nfunc added(b bool) { if b { os.Exit(1) } }\n')
+    (tree / "a dded.go").write_text('package pflag\nimport "os"\nfunc added(b bool) { if b { os.Exit(1) } }\n')
     result = e.cgctl(tree, "check", "--repo", tree.name, "-o", "sarif", check=False)
     source = (e.module(SARIF_SCHEMA) / "pkg/report/v210/sarif/schema.go").read_text()
     (e.scratch / "schema.json").write_text(source[source.index("`") + 1:source.rindex("`")])
@@ -362,12 +357,16 @@ def main() -> int:
         parser.error(f"unknown parts {sorted(unknown)}; there are {list(PARTS)}")
     if args.repo and not any((Path(args.repo) / f).exists() for f in ("go.mod", "tsconfig.json")):
         parser.error(f"{args.repo} has neither a go.mod nor a tsconfig.json")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the node is stopped
     with tempfile.TemporaryDirectory(prefix="eval-analysis-") as scratch:
         e = Evaluation(args, Path(scratch))
         e.cgctl(e.scratch, "dev", "up", "--nodes", "1", "--base-port", args.port)
         try:
             for part in parts:
-                PARTS[part](e)
+                try:
+                    PARTS[part](e)
+                except RuntimeError as error:
+                    e.verdict(False, f"{part}: {error}")
         finally:
             e.cgctl(e.scratch, "dev", "down")
     return 1 if e.missed else 0

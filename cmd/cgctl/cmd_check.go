@@ -141,5 +141,11 @@ func (a *app) printCheck(resp *queryv1.CheckChangeResponse, job checkJob, p *pol
 		return a.printValue(report.SARIF(resp, report.Policy{File: filepath.ToSlash(file), Rules: p.Rules,
 			Lines: p.Lines}, version))
 	}
+	const shownAffected = 50
+	if n := len(resp.GetAffected()); n > shownAffected && a.flags.output == formatTable &&
+		a.read.limit == 0 {
+		a.note("showing the nearest %d of %d affected symbols; --limit shows more", shownAffected, n)
+		resp.Affected = resp.Affected[:shownAffected]
+	}
 	return a.printSections(resp, report.Sections(resp)...)
 }

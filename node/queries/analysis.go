@@ -276,6 +276,9 @@ func (s *AnalysisServer) CheckChange(ctx context.Context, req *queryv1.CheckChan
 		resp.Tests = limited(c, "tests", result.Tests, wire.Affected)
 		resp.Symbols = limited(c, "changed symbols", result.Symbols, wire.SymbolChange)
 		resp.Affected = limited(c, "affected symbols", result.Affected, wire.Affected)
+		if len(resp.Affected) < len(result.Affected) { // the most distant ones decide nothing
+			c.gaps[len(c.gaps)-1].Partial = false
+		}
 		return t, nil
 	})
 	return resp, err

@@ -93,12 +93,19 @@ func (m *impact) seedData(p string) {
 	for dir, found := p, false; dir != "." && dir != "/" && !found; {
 		dir = path.Dir(dir)
 		for _, f := range m.dirs[dir] {
-			if f.test {
+			// Go code can embed a file, and its importers depend on that.
+			if f.test || f.lang == "go" && !slices.Contains(pathParts(p), "testdata") &&
+				m.importsEmbed(f) {
 				m.reach(f.node, wayLoaded, why, start)
 				found = true
 			}
 		}
 	}
+}
+
+func (m *impact) importsEmbed(f *file) bool {
+	std := graph.Symbol{Manager: graph.ManagerGo, Package: "std"}
+	return m.imports(f, m.find(graph.IDOf(std.Child(graph.NamespaceDesc, "embed").String())))
 }
 
 func (m *impact) run() {
@@ -216,10 +223,46 @@ func (m *impact) loaded(r reached) {
 	}
 }
 
+// linked returns a test for the nodes whose package imports that of a queued node, directly or not.
+// In Go, no other test binary contains the change. For other languages the test is always true.
+func (m *impact) linked(old *Graph) func(node) bool {
+	dirs, imported := map[string]bool{}, map[node]bool{}
+	var queue []node
+	add := func(f *file) {
+		if dirs[f.dir] = true; f.pkg != none && !f.test && !imported[f.pkg] {
+			imported[f.pkg], queue = true, append(queue, f.pkg)
+		}
+	}
+	for _, r := range m.queue {
+		for _, g := range []*Graph{old, m.Graph} {
+			if v := g.vertex[r.node]; v != nil {
+				for _, f := range m.dirs[g.fileOf(v).dir] {
+					add(f)
+				}
+				add(g.fileOf(v))
+			}
+		}
+	}
+	for i := 0; i < len(queue); i++ {
+		for _, l := range m.in[queue[i]] {
+			if m.edge(l).typ == graph.Imports {
+				add(m.fileOf(m.vertex[l.from]))
+			}
+		}
+	}
+	return func(n node) bool { return m.vertex[n].Lang != "go" || dirs[m.fileOf(m.vertex[n]).dir] }
+}
+
 // results finishes the search and continues it in other repositories. Names of removed symbols come
 // from old.
 func (m *impact) results(ctx context.Context, old *Graph) (symbols, tests []Affected, err error) {
+	linked := m.linked(old)
 	m.run()
+	// Calls through an interface are listed wherever they are, but a test must link the change.
+	m.tests = slices.DeleteFunc(m.tests, func(r reached) bool { return !linked(r.node) })
+	m.symbols = slices.DeleteFunc(m.symbols, func(r reached) bool {
+		return !linked(r.node) && r.depth > 2
+	})
 	convert := func(list []reached) (out []Affected) {
 		for _, r := range list {
 			a := Affected{m.symbol(r.node), r.depth, r.verb}

@@ -80,10 +80,48 @@ func (c *comparison) judge(ctx context.Context, n node) (incompatibility, error)
 			return why, err
 		}
 	}
+	if a.Kind == graph.Struct && a.Lang == "go" && c.base.comparable(n, map[node]bool{}) &&
+		!c.head.comparable(n, map[node]bool{}) {
+		return incompatibility{"it can no longer be compared with ==", true}, nil
+	}
 	if typeKinds.Has(a.Kind) {
 		return c.judgeMembers(n), nil
 	}
 	return incompatibility{}, nil
+}
+
+// comparable reports whether a Go type or field holds no slice, map or function, as far as the
+// repository defines it.
+func (g *Graph) comparable(n node, seen map[node]bool) bool {
+	v := g.vertex[n]
+	if v == nil || seen[n] || v.Kind == graph.Interface || v.Kind == graph.Method {
+		return true
+	}
+	seen[n] = true
+	if v.Kind != graph.Struct {
+		d := declaration(spelling(v.Signature, "go"))
+		if d.at(0) == "*" { // an embedded pointer
+			return true
+		}
+		switch d = d.after(v.Name); {
+		case d.at(0) == "map" || d.at(0) == "func" || d.at(0) == "[" && d.at(1) == "]":
+			return false
+		case d.at(0) == "*" || d.at(0) == "chan" || d.at(0) == "<" || d.at(0) == "interface" ||
+			slices.Contains(d, "["):
+			return true
+		}
+	}
+	return !slices.ContainsFunc(g.out[n], func(e edge) bool {
+		switch to := g.vertex[e.to]; {
+		case to == nil || e.typ == graph.Implements:
+			return false
+		case e.typ == graph.Embeds && slices.ContainsFunc(g.membersNamed(n, to.Name), func(m node) bool {
+			return strings.HasPrefix(g.vertex[m].Signature, "*")
+		}):
+			return false
+		}
+		return !g.comparable(e.to, seen)
+	})
 }
 
 func (g *Graph) isAlias(n node) bool {

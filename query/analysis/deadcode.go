@@ -93,7 +93,7 @@ func (d *deadCode) markRoots(ctx context.Context, req DeadCodeRequest, api []boo
 			v.Has(graph.FlagTest) && (v.Lang != "go" || v.Name == "TestMain"),
 			callables.Has(v.Kind) && (v.Name == "main" || v.Name == "Main"),
 			v.Kind == graph.Function && v.Lang == "go" && v.Name == "init",
-			d.hasEdge(n, graph.NewEdgeSet(graph.Handles)):
+			d.hasEdge(n, graph.NewEdgeSet(graph.Handles)), fixture(v.Path):
 			d.mark(n, live, none)
 		case d.initializes(n):
 			for _, e := range d.out[n] {
@@ -118,6 +118,11 @@ func (d *deadCode) markRoots(ctx context.Context, req DeadCodeRequest, api []boo
 	}
 	d.spread(live)
 	return d.markForeignUsed(ctx)
+}
+
+// fixture reports whether a file is input for tests, which may read it as text.
+func fixture(path string) bool {
+	return strings.Contains("/"+path, "/testdata/") || strings.Contains("/"+path, "/__fixtures__/")
 }
 
 // markForeignUsed marks the remaining exported symbols that another repository uses.

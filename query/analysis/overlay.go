@@ -185,15 +185,17 @@ func (o *overlay) Scan(ctx context.Context, spec *graph.ScanSpec,
 	err := o.Source.Scan(ctx, &all, func(page []graph.Vertex) error {
 		return yield(slices.DeleteFunc(slices.Clone(page), func(v graph.Vertex) bool {
 			_, replaced := o.replaced(v.ID)
-			return replaced
+			return replaced || o.foreign[v.ID] != ""
 		}))
 	})
 	if err != nil {
 		return err
 	}
 	var ids []graph.VertexID
-	for _, n := range slices.Sorted(maps.Keys(o.touched)) {
-		ids = append(ids, o.head.ids[n])
+	for n, id := range o.head.ids {
+		if o.touched[node(n)] || o.foreign[id] != "" {
+			ids = append(ids, id)
+		}
 	}
 	for part := range slices.Chunk(ids, read.BatchRows) {
 		page, err := o.Lookup(ctx, part, spec.Doc)

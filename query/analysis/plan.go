@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/read"
 )
 
 // Refactoring is a kind of plan. Values are those of the API.
@@ -165,6 +166,14 @@ func (p *planner) findSubject(ctx context.Context) error {
 		s.ids = append(s.ids, p.session.knownAs(p.vertex[n])...)
 		s.embedded = s.embedded || typeKinds.Has(v.Kind) && p.vertex[n].Kind == graph.Field
 	}
+	if s.member && family(v.Lang) == "typescript" {
+		err := p.eachOutside(ctx, func(o *graph.Vertex) {
+			s.external = s.external || o.Name == v.Name && o.Kind != graph.UnresolvedRef
+		})
+		if err != nil {
+			return err
+		}
+	}
 	imports, err := p.targets(ctx, p.files[v.Path])
 	if err != nil {
 		return err
@@ -197,6 +206,13 @@ func (p *planner) sharingName(n node) (out []node) {
 	}
 	if v.Kind == graph.Class && v.Lang != "python" {
 		out = append(out, p.membersNamed(n, v.Name)...) // constructors
+	}
+	if parent == none && family(v.Lang) == "typescript" { // a type and a value share their imports
+		for _, m := range p.fileOf(v).symbols {
+			if p.parent[m] == none && title(p.vertex[m]) == title(v) {
+				out = append(out, m)
+			}
+		}
 	}
 	if parent == none || family(v.Lang) != "typescript" || v.Has(graph.FlagStatic) {
 		return out
@@ -268,7 +284,9 @@ func (p *planner) findSites(ctx context.Context) error {
 		if err := f.find(ctx); err != nil {
 			return err
 		}
-		if imports[repo], err = g.importedRepositories(ctx); err != nil {
+		used := map[string]bool{}
+		err = g.eachOutside(ctx, func(v *graph.Vertex) { used[g.state.Snapshot.RepoName(v.Repo)] = true })
+		if imports[repo] = slices.Sorted(maps.Keys(used)); err != nil {
 			return err
 		}
 		sites[repo] = f.sites
@@ -291,25 +309,46 @@ func (p *planner) findSites(ctx context.Context) error {
 	return nil
 }
 
-// importedRepositories lists the ingested repositories that define something this one uses.
-func (g *Graph) importedRepositories(ctx context.Context) ([]string, error) {
+// eachOutside visits what the repository refers to but does not define.
+func (g *Graph) eachOutside(ctx context.Context, visit func(*graph.Vertex)) error {
 	var ids []graph.VertexID
 	for n, v := range g.vertex {
 		if v == nil {
 			ids = append(ids, g.ids[n])
 		}
 	}
-	names := map[string]bool{}
-	for part := range slices.Chunk(ids, 1024) {
+	for part := range slices.Chunk(ids, read.BatchRows) {
 		found, err := g.state.Source.Lookup(ctx, part, false)
 		if err != nil {
-			return nil, err
+			return read.SourceError(ctx, err)
 		}
 		for i := range found {
-			names[g.state.Snapshot.RepoName(found[i].Repo)] = true
+			visit(&found[i])
 		}
 	}
-	return slices.Sorted(maps.Keys(names)), nil
+	return nil
+}
+
+// mayMatch reports whether a value of one TypeScript type may be used as the other: it has all of
+// the other's required members, and more than half of the members of the smaller type.
+func (g *Graph) mayMatch(a, b node) bool {
+	if g.vertex[a].Kind == graph.Class && g.vertex[b].Kind == graph.Class {
+		return false
+	}
+	these, _ := g.memberSet(a)
+	those, _ := g.memberSet(b)
+	assignable := func(source, target map[string]node) bool {
+		shared := 0
+		for name, m := range target {
+			if _, ok := source[name]; ok {
+				shared++
+			} else if !strings.Contains(g.vertex[m].Signature, name+"?") {
+				return false
+			}
+		}
+		return 2*shared > min(len(source), len(target))
+	}
+	return assignable(these, those) || assignable(those, these)
 }
 
 // doubtNamesakes lists members that may have to match although no edge says so.
@@ -318,11 +357,14 @@ func (p *planner) doubtNamesakes(f *finder) {
 	if !s.member || strings.Contains(s.Signature, "private ") || strings.HasPrefix(s.Name, "#") {
 		return
 	}
-	abstract := func(n node) bool { return p.vertex[p.parent[n]].Kind != graph.Class }
 	for _, n := range f.namesakes() {
 		v, parent := p.vertex[n], p.parent[n]
 		switch {
 		case parent == none || family(v.Lang) != family(s.Lang):
+		case s.Lang == "go" && s.Kind == graph.Field:
+			if slices.Equal(p.fields(parent), p.fields(p.parent[p.node])) {
+				f.doubt(placeOf(v), "a struct with the same fields, which may be converted to this one")
+			}
 		case s.Lang == "go":
 			if s.Kind == graph.Method && v.Kind == graph.Method && v.Arity == s.Arity &&
 				p.visible(p.node, p.fileOf(v), false) && (p.untracked(n) || p.untracked(p.node) ||
@@ -330,10 +372,23 @@ func (p *planner) doubtNamesakes(f *finder) {
 				f.doubt(placeOf(v), "a generic or incomplete interface may tie the two methods together")
 			}
 		case family(s.Lang) == "typescript" && v.Kind != graph.EnumMember && s.Kind != graph.EnumMember &&
-			(abstract(n) || abstract(p.node)):
+			slices.ContainsFunc(s.nodes, func(m node) bool {
+				return p.parent[m] != none && p.mayMatch(p.parent[m], parent)
+			}):
 			f.doubt(placeOf(v), "a member of the same name, which may have to match structurally")
 		}
 	}
+}
+
+// fields returns the sorted declarations of a type's fields.
+func (g *Graph) fields(n node) (out []string) {
+	for _, m := range g.members(n) {
+		if v := g.vertex[m]; v.Kind == graph.Field {
+			out = append(out, v.Signature)
+		}
+	}
+	slices.Sort(out)
+	return out
 }
 
 // untracked reports whether a method belongs to a Go interface whose implementations ingest does

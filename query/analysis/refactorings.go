@@ -75,7 +75,7 @@ func (p *planner) planRename() {
 		p.doubt("the file must be renamed too")
 	}
 	definitions, uses := p.split()
-	if len(definitions) == 0 {
+	if len(definitions) == 0 && len(p.Blockers) == 0 {
 		p.block("the name of the definition was not found at %s:%d", s.Path, s.Span.Line)
 	}
 	p.step(p.rev.Name, definitions, "Rename %s to %s", p.shortName(p.node), p.to)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/camel"
 )
 
 // This file classifies the occurrences of a name that no edge accounts for.
@@ -29,12 +30,32 @@ func (x *fileScan) prepare() {
 		switch h := x.holderOf(i); {
 		case c.definition:
 			x.bound = true
+		case x.importBinding(i):
+			x.bound = x.bound || x.usedBare()
 		case x.clause(i) == "import":
 			x.bound = x.bound || x.at(i+1) != "as" && x.specifier(i) == related
 		case !c.ours && !c.other && x.declares(i) && (h != x.file.node || x.open[i] >= 0):
 			x.shadowed[h] = true
 		}
 	}
+}
+
+// importBinding reports whether a name is one that the importer chose: a default import, or an
+// alias.
+func (x *fileScan) importBinding(i int) bool {
+	return family(x.file.lang) == "typescript" && !x.subject.member &&
+		(x.is(i-1, "import type") && x.is(i+1, "from ,") && x.open[i] < 0 ||
+			x.at(i-1) == "as" && x.clause(i) == "import")
+}
+
+// usedBare reports whether the graph resolves the unqualified name to the symbol.
+func (x *fileScan) usedBare() bool {
+	for i, t := range x.tokens {
+		if t.text == x.subject.Name && !x.selected(i) && x.claims[[2]uint32{t.line, t.column}].ours {
+			return true
+		}
+	}
+	return false
 }
 
 // declaresLocal reports whether a definition declares a name inside.
@@ -172,7 +193,7 @@ func (x *fileScan) fileDeclaresField() bool {
 func (x *fileScan) goMember(i int, key bool) (verdict, string) {
 	s, holder := x.subject, x.holderOf(i)
 	switch {
-	case s.Kind == graph.Method && x.at(i-1) == ")" && x.at(i+1) == "(" && x.open[i] < 0:
+	case s.Kind == graph.Method && i > 1 && x.at(i-1) == ")" && x.at(i+1) == "(" && x.open[i] < 0:
 		// A definition for another platform.
 		receiver := x.open[i-2]
 		for j := receiver; receiver >= 0 && j < i; j++ {
@@ -344,6 +365,8 @@ func (x *fileScan) scriptReplacement(i int) string {
 func (x *fileScan) inScript(i int) (verdict, string) {
 	s, holder := x.subject, x.holderOf(i)
 	switch {
+	case x.importBinding(i):
+		return relatedIf(x.bound), "an import under this name"
 	case x.clause(i) != "":
 		return x.specifier(i), "an " + x.clause(i) + " of this name"
 	case s.member:
@@ -392,7 +415,9 @@ func (f *finder) reexportsNamespace(name string) bool {
 	})
 }
 
-func (x *fileScan) importCall(i int) bool { return x.is(x.open[i-3]-1, "import require await") }
+func (x *fileScan) importCall(i int) bool {
+	return i >= 3 && x.is(x.open[i-3]-1, "import require await")
+}
 
 func (x *fileScan) scriptMember(i int) (verdict, string) {
 	s, holder := x.subject, x.holderOf(i)
@@ -408,6 +433,8 @@ func (x *fileScan) scriptMember(i int) (verdict, string) {
 	case private && (x.Graph != s.graph || x.file.path != s.Path):
 	case x.selected(i) && inOwner && x.at(i-2) == "this":
 		return related, "a member of this"
+	case x.selected(i) && x.distinctive():
+		return related, "the only member of this name"
 	case x.selected(i):
 		return uncertain, unknownReceiver
 	case inOwner && x.propertyKey(i) && x.holderOf(x.open[i]) == owner:
@@ -417,9 +444,50 @@ func (x *fileScan) scriptMember(i int) (verdict, string) {
 		inOwner && s.Kind == graph.EnumMember:
 		return uncertain, "may be the member itself"
 	case (x.propertyKey(i) || x.shorthand(i)) && !private:
-		return uncertain, "a property of the same name, which may have to match"
+		return x.property(i)
 	}
 	return unrelated, ""
+}
+
+// distinctive reports whether a member's name can be taken as proof: it has several words, and no
+// other symbol of the repository, nor one that it uses, has it.
+func (x *fileScan) distinctive() bool {
+	s := x.subject
+	return x.Graph == s.graph && !s.external && len(camel.Parts(s.Name)) > 1 &&
+		!slices.ContainsFunc(x.namesakes(), func(n node) bool { return x.parent[n] != none })
+}
+
+// property classifies a key of an object literal or pattern by the types that have all its keys.
+func (x *fileScan) property(i int) (verdict, string) {
+	var keys []string
+	for j, open := x.open[i]+1, x.open[i]; j < len(x.tokens) && x.open[j] >= open; j++ {
+		if x.open[j] == open && x.tokens[j].kind == tokenWord && (x.propertyKey(j) || x.shorthand(j)) {
+			keys = append(keys, x.at(j))
+		}
+	}
+	fits := func(member node) bool {
+		if x.vertex[member] == nil || x.parent[member] == none {
+			return false
+		}
+		return slices.ContainsFunc(x.subtypes(x.parent[member]), func(t node) bool {
+			members, _ := x.memberSet(t)
+			return !slices.ContainsFunc(keys, func(key string) bool {
+				_, has := members[key]
+				return !has
+			})
+		})
+	}
+	const telling = 3 // keys
+	ours := x.Graph == x.subject.graph && slices.ContainsFunc(x.subject.nodes, fits)
+	switch others := slices.ContainsFunc(x.namesakes(), fits); {
+	case x.distinctive():
+		return related, "the only member of this name"
+	case len(keys) >= telling && ours && !others:
+		return related, "a key of an object that fits only its type"
+	case len(keys) >= telling && others && !ours:
+		return unrelated, ""
+	}
+	return uncertain, "a property of the same name, which may have to match"
 }
 
 // inString doubts a string that is exactly the name, or an interpolation of it.

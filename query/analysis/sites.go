@@ -54,6 +54,7 @@ type subject struct {
 	ids      []graph.VertexID // under which any repository knows these
 	member   bool
 	embedded bool   // a Go type that gives a field its name
+	external bool   // the repository uses an external symbol of the same name
 	newName  string // for a rename
 }
 
@@ -314,6 +315,9 @@ func (x *fileScan) classify(i int, t token) {
 		site.Evidence, site.role = "definition", roleDefinition
 	case c.ours && c.weak:
 		v, site.Evidence = uncertain, "resolved only by a heuristic"
+	case c.ours && family(x.file.lang) == "typescript" && !s.member && !x.bound && !x.selected(i) &&
+		s.Has(graph.FlagExported):
+		v, site.Evidence = uncertain, "the import that binds this name was not found"
 	case c.ours:
 		site.Evidence = x.shortName(site.holder) + " " + verb(c.typ) + " it"
 		if c.typ == graph.CallReference {
