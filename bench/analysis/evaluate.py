@@ -147,7 +147,7 @@ def dead_code(e: Evaluation) -> None:
         before, _ = e.go_test(tree, "./...")
         known = e.go_errors(tree)
         delete(tree, certain)
-        if files := sorted({s["path"] for s in certain}):
+        if files := sorted({s["path"] for s in certain if s["language"] == "go"}):
             e.run(tree, e.tools / "goimports", "-w", *files)
         errors = e.go_errors(tree) - known
         after, _ = e.go_test(tree, "./...")
@@ -214,7 +214,9 @@ def sample(e: Evaluation, tree: Path, condition: str) -> list[Any]:
 def renames(e: Evaluation, name: str, tree: Path, languages: str, errors: Callable[[], set[str]]) -> None:
     known, given, broken = errors(), 0, 0
     kinds: Counter[str] = Counter()
-    symbols = sample(e, tree, f"s.language IN {languages} AND NOT s:Constructor")[:RENAMES]
+    # Constructors and Go's embedded fields have no name of their own.
+    symbols = [s for s in sample(e, tree, f"s.language IN {languages} AND NOT s:Constructor")
+               if (s["language"], s["kind"]) != ("go", "Field") or re.match(r"\w+ [^`]", s["signature"])][:RENAMES]
     for s in symbols:
         kinds[s["kind"]] += 1
         result = e.cgctl(tree, "plan", "rename", s["key"], s["name"] + "Renamed", "--patch", check=False)

@@ -166,12 +166,22 @@ func (d *deadCode) structuralDoubt(n node) string {
 		return "unused, but its initializer may have side effects"
 	case v.Lang == "go" && v.Kind == graph.Constant && enumerated(v):
 		return "unused, but removing it may renumber the constants after it"
+	case lang == "typescript" && !d.isModule(d.fileOf(v)):
+		return "no known use, but a page may use the globals of a script"
 	case d.sharesDeclaration(n):
 		return "unused, but declared together with another name"
 	case lang != "go" && lang != "typescript" && lang != "python" && v.Lang != "java":
 		return "no known use, but references in " + v.Lang + " are not resolved completely"
 	}
 	return ""
+}
+
+// isModule reports whether a JavaScript or TypeScript file imports or exports something.
+func (g *Graph) isModule(f *file) bool {
+	return f.node != none && g.hasEdge(f.node, graph.NewEdgeSet(graph.Imports)) ||
+		slices.ContainsFunc(f.symbols, func(n node) bool {
+			return g.parent[n] == none && g.vertex[n].Has(graph.FlagExported)
+		})
 }
 
 // enumerated reports whether the value of a Go constant depends on its position.

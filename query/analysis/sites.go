@@ -316,7 +316,7 @@ func (x *fileScan) classify(i int, t token) {
 	case c.ours && c.weak:
 		v, site.Evidence = uncertain, "resolved only by a heuristic"
 	case c.ours && family(x.file.lang) == "typescript" && !s.member && !x.bound && !x.selected(i) &&
-		s.Has(graph.FlagExported):
+		s.Has(graph.FlagExported) && !strings.HasSuffix(s.Path, ".d.ts"):
 		v, site.Evidence = uncertain, "the import that binds this name was not found"
 	case c.ours:
 		site.Evidence = x.shortName(site.holder) + " " + verb(c.typ) + " it"
