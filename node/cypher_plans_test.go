@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/grpc/metadata"
 
+	ingestv1 "github.com/codegraphdb/codegraph/api/codegraph/ingest/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
@@ -23,12 +24,28 @@ import (
 // mixedGraph gives a node ingested, external, deleted, annotated and user-created vertices.
 func mixedGraph(n *testNode) {
 	sprintf := function("fmt", "Sprintf")
+	var stored []graph.Row
 	revision := func(name string, functions ...string) {
-		f := file("a", &sprintf, functions...)
+		im := begin(n, "mixed", name)
+		f := withRepo(im, file("a", &sprintf, functions...))
 		f.Edges[len(f.Edges)-1].DstForeign = true
-		ingestFile(n, "mixed", name, f)
+		rows, err := graph.Diff(stored, f)
+		if err != nil {
+			n.t.Fatal(err)
+		}
+		im.each(func(s *ingestv1.Shard) (err error) {
+			own := slices.DeleteFunc(slices.Clone(rows), func(r graph.Row) bool {
+				return im.shardOf(r.Key).GetId() != s.GetId()
+			})
+			if len(own) > 0 {
+				_, err = im.send(s, im.batch(s, own))
+			}
+			return err
+		})
+		im.commit()
+		stored = slices.DeleteFunc(f.Rows(), func(r graph.Row) bool { return r.Key[0] != graph.RowOwner })
 	}
-	revision("1", "Gone", "Moved", "Typed", "Plain")
+	revision("1", "Moved", "Gone", "Typed", "Plain")
 	for _, statement := range []string{
 		"MATCH (f:Function {name: 'Gone'}) SET f:Reviewed CREATE (:Team {name: 'Plain'})-[:OWNS]->(f)",
 		"MATCH (f:Function {name: 'Moved'}) SET f:Reviewed, f.line = 9",
@@ -46,10 +63,11 @@ func mixedGraph(n *testNode) {
 
 // envOf returns the latest graph of a node, through its topology or from the rows alone.
 func envOf(t testing.TB, n *testNode, topology bool) *query.Env {
-	view, err := n.viewFor(t.Context(), strong())
-	if topology && err == nil {
-		view, err = n.viewFor(t.Context(), &queryv1.ReadOptions{Token: uint64(view.At)})
+	options := strong()
+	if topology {
+		options = nil
 	}
+	view, err := n.viewFor(t.Context(), options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,14 +97,19 @@ func sortedRows(t testing.TB, env *query.Env, text string) []string {
 	return slices.Sorted(slices.Values(rows[1:]))
 }
 
-// awaitTopology waits until reads go through the topology and check holds for them.
-func awaitTopology(t testing.TB, n *testNode, check func(*query.Env) bool) {
+// awaitTopology returns the graph once reads go through the topology and check holds for them.
+func awaitTopology(t testing.TB, n *testNode, check func(*query.Env) bool) (env *query.Env) {
 	eventually.True(t, "the topology shows the last revision", func() bool {
-		env := envOf(t, n, true)
-		ok, err := env.Source.(query.Walker).Reach(t.Context(), &graph.Walk{Max: 1,
+		env = envOf(t, n, true)
+		walker, ok := env.Source.(query.Walker)
+		if !ok {
+			return false
+		}
+		ok, err := walker.Reach(t.Context(), &graph.Walk{Max: 1,
 			Spend: func(int64, int64) error { return nil }}, func([]graph.VertexID) error { return nil })
 		return ok && err == nil && check(env)
 	})
+	return env
 }
 
 // TestPlansChangeNoRows asks for vertices in all the ways that take different plans, and compares
@@ -106,8 +129,9 @@ func TestPlansChangeNoRows(t *testing.T) {
 			t.Errorf("%s: %s, want [%s]", text, got, want)
 		}
 	}
-	awaitTopology(t, n, func(*query.Env) bool { return true })
-	envs := []*query.Env{rows, envOf(t, n, true)}
+	envs := []*query.Env{rows, awaitTopology(t, n, func(env *query.Env) bool {
+		return env.Snapshot.Timestamp >= rows.Snapshot.Timestamp
+	})}
 	for _, label := range []string{"", ":Function", ":Callable", ":File", ":Class", ":Reviewed",
 		":ExternalSymbol", ":!Function", ":Team|File", ":Function&Reviewed"} {
 		for _, cond := range []string{"true", "n.name = 'Plain'", "n.name = 'Sprintf'", "n.name = 7",
@@ -203,14 +227,12 @@ func largeGraph(t testing.TB, n *testNode, files int) *query.Env {
 		}
 		im.put(withRepo(im, file(fmt.Sprint("p", i), nil, names...)))
 	}
-	im.commit()
-	awaitTopology(t, n, func(env *query.Env) bool {
-		s := n.servers.shape.Statistics()
-		return s != nil && s.Vertices(0) >= int64(100*files)
+	token := im.commit().GetToken()
+	return awaitTopology(t, n, func(env *query.Env) bool {
+		env.Statistics = n.servers.shape.Statistics()
+		return uint64(env.Snapshot.Timestamp) >= token && env.Statistics != nil &&
+			env.Statistics.Vertices(0) >= int64(100*files)
 	})
-	env := envOf(t, n, true)
-	env.Statistics = n.servers.shape.Statistics()
-	return env
 }
 
 // TestParallelScan: shards that run side by side give the same rows in the same order.

@@ -125,6 +125,10 @@ func (e *eval) documented(graph, query, got, want string) bool {
 		return true
 	}
 	detour := neo4jDetours.Replace(query)
+	if at := strings.LastIndex(detour, "RETURN "); strings.Contains(query, "OPTIONAL MATCH") {
+		// An OPTIONAL MATCH with a count in its WHERE loses rows unless its variables are passed on.
+		detour = detour[:at] + "WITH * SKIP 0 " + detour[at:]
+	}
 	if detour == query {
 		return false
 	}
