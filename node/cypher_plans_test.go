@@ -269,7 +269,7 @@ func TestScanRate(t *testing.T) {
 		t.Skip("needs -scan-rate")
 	}
 	const files = 400
-	const text = "MATCH (f:Function) WHERE f.line > 1 AND f.name ENDS WITH '7' RETURN count(*)"
+	const text = "MATCH (f:Function) WHERE f.line > 1 AND f.name < 'F2' RETURN count(*)"
 	n := single(t, func(o *Options) { o.CacheSize = 256 << 20 })
 	topology := largeGraph(t, n, files)
 	for name, env := range map[string]*query.Env{"rows": envOf(t, n, false), "topology": topology} {

@@ -114,6 +114,8 @@ var neo4jRefusals = []string{
 var neo4jDetours = strings.NewReplacer(
 	// DISTINCT keeps duplicates after a pruned search in a subquery.
 	"-[*0..2]->(i) RETURN DISTINCT", "-[k*0..2]->(i) WITH i, collect(k) AS paths RETURN DISTINCT",
+	// An OPTIONAL MATCH loses rows if its WHERE counts a pattern.
+	" | u])", " | u] + [])",
 	// A hash join takes [null] = [null] as true.
 	"[a.n] = [b.n * 1.0]", "coalesce([a.n] = [b.n * 1.0], false)",
 )
@@ -125,10 +127,7 @@ func (e *eval) documented(graph, query, got, want string) bool {
 		return true
 	}
 	detour := neo4jDetours.Replace(query)
-	if at := strings.LastIndex(detour, "RETURN "); strings.Contains(query, "OPTIONAL MATCH") {
-		// An OPTIONAL MATCH with a count in its WHERE loses rows unless its variables are passed on.
-		detour = detour[:at] + "WITH * SKIP 0 " + detour[at:]
-	}
+
 	if detour == query {
 		return false
 	}
