@@ -63,7 +63,9 @@ func (d *Draft) NewEdge(ctx context.Context, id Edge, properties graph.Propertie
 	d.made++
 	d.knowEdge(e)
 	d.at[id.From] = append(d.at[id.From], id)
+	d.between[pair{id.From, id.To}] = append(d.between[pair{id.From, id.To}], id)
 	if id.To != id.From {
+		d.between[pair{id.To, id.From}] = append(d.between[pair{id.To, id.From}], id)
 		d.at[id.To] = append(d.at[id.To], id)
 	}
 	half := e.half(true)

@@ -3,6 +3,7 @@
 //
 //	draft.go   the vertices that were made or changed; Lookup, Scan, Count
 //	edges.go   the same of edges; Expand
+//	pairs.go   edges between two vertices, which MERGE asks for row after row
 //	change.go  what the clauses that write ask for
 //	delete.go  DELETE and DETACH DELETE
 //	reads.go   what the transaction relies on

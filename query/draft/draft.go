@@ -30,6 +30,10 @@ type Draft struct {
 	at       map[graph.VertexID][]Edge // made here, by their ends
 	made     int                       // vertices and edges
 
+	between  map[pair][]Edge // made here, by both ends
+	hubs     map[string]hub  // by vertex and spec
+	hubEdges int             // kept in hubs
+
 	derived map[string][]graph.Vertex // what the source gave for scans of derived indexes
 
 	recording bool
@@ -55,6 +59,7 @@ type vertex struct {
 func New(src Source, txn graph.TxnID) *Draft {
 	return &Draft{src: src, txn: txn, vertices: map[graph.VertexID]*vertex{}, edges: map[Edge]*edge{},
 		at: map[graph.VertexID][]Edge{}, reads: map[graph.ReadEntry]bool{},
+		between: map[pair][]Edge{}, hubs: map[string]hub{},
 		derived: map[string][]graph.Vertex{}}
 }
 

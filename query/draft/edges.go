@@ -96,15 +96,16 @@ func (d *Draft) Expand(ctx context.Context, ids []graph.VertexID, spec *graph.Ex
 	out := make([]graph.Adjacency, len(ids))
 	var stored []graph.VertexID
 	var places []int
+	toNew := d.toNew(spec)
 	for i, id := range ids {
 		out[i].Vertex = id
-		if v := d.vertices[id]; v == nil || v.before != nil {
+		if v := d.vertices[id]; !toNew && (v == nil || v.before != nil) {
 			stored, places = append(stored, id), append(places, i)
 			d.readEdges(id, spec)
 		}
 	}
 	if len(stored) > 0 {
-		found, err := d.src.Expand(ctx, stored, spec)
+		found, err := d.expandSource(ctx, stored, spec)
 		if err != nil {
 			return nil, err
 		}
@@ -133,7 +134,7 @@ func (d *Draft) laidOver(a *graph.Adjacency, spec *graph.ExpandSpec) []graph.Hal
 		}
 		edges = append(edges, h)
 	}
-	for _, id := range d.at[a.Vertex] {
+	for _, id := range d.madeAt(a.Vertex, spec) {
 		e := d.edges[id]
 		if e.gone {
 			continue
