@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
@@ -37,7 +38,8 @@ func startForMerge(b *testing.B) (run func(format string, args ...any)) {
 	const anyPort = "127.0.0.1:0"
 	n, err := Start(Options{DataDir: b.TempDir(), ClusterName: "c", ListenClient: anyPort,
 		ListenPeer: anyPort, ListenGossip: anyPort, ListenOps: anyPort, CacheSize: 256 << 20,
-		Founding: settings.Founding{BootstrapExpect: 1}, Logger: slog.New(slog.DiscardHandler)})
+		Retention: time.Hour,
+		Founding:  settings.Founding{BootstrapExpect: 1}, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		b.Fatal(err)
 	}

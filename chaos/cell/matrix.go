@@ -32,7 +32,7 @@ W7   N    C    N     N         N     N     N       N   C        N   N    N      
 W8   N    N    C     N         N     N     N       N   N        N   -    -       N
 W9   C    N    N     N         N     N     N       N   N        N   -    -       N
 W10  N    C    N     N         N     N     N       N   N        N   N    -       N
-W11  N    C    N     N         N     N     N       N   N        N   -    -       N
+W11  N    N    N     N         N     N     N       N   N        N   -    -       N
 `
 
 // Cells lists the matrix.

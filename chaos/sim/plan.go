@@ -25,6 +25,9 @@ type Plan struct {
 	Only          string // kind of all faults; "" for any
 }
 
+// keysEvery says how rare W11 is: its writes involve all shards, so a seed costs more.
+const keysEvery = 49
+
 // NewPlan draws a plan.
 func NewPlan(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 1))
@@ -37,6 +40,9 @@ func NewPlan(seed uint64) Plan {
 	}
 	first := []string{"W1", "W1", "W3"} // an operation of W3 costs half as much again
 	p.Workloads = []string{first[r.IntN(3)], []string{"W2", "W5", "W7", "W9"}[r.IntN(4)]}
+	if seed%keysEvery == 11 {
+		p.Workloads = []string{"W11"}
+	}
 	p.SnapshotBytes = []int64{4 << 10, 16 << 10, 64 << 10, 1 << 20}[r.IntN(4)]
 	p.MemTable = []uint64{64 << 10, 256 << 10, 1 << 20}[r.IntN(3)]
 	p.Acked = leastOK
