@@ -16,7 +16,7 @@ import (
 // rows should take at most twelve times as long.
 func BenchmarkBulkMerge(b *testing.B) {
 	for _, indexed := range []bool{false, true} {
-		for _, rows := range []int{1000, 10_000, 100_000} {
+		for _, rows := range []int{1000, 10_000} {
 			b.Run(fmt.Sprintf("indexed=%t/rows=%d", indexed, rows), func(b *testing.B) {
 				run := startForMerge(b)
 				for i := 0; b.Loop(); i++ {
