@@ -32,8 +32,9 @@ func TestBackupAcrossSplitAndMerge(t *testing.T) {
 	target.command(0, "done", "restore", "--from", location, "--wait")
 	target.wantGraph(0, want)
 	const lookup = "MATCH (a:Account) WHERE a.n IN range(0, 99) RETURN count(a)"
-	if got, want := target.rows(0, lookup), source.rows(0, lookup); fmt.Sprint(got) != fmt.Sprint(want) {
-		t.Errorf("the restored index finds %v, want %v", got, want)
+	got, stored := target.rows(0, lookup), source.rows(0, lookup)
+	if fmt.Sprint(got) != fmt.Sprint(stored) {
+		t.Errorf("the restored index finds %v, want %v", got, stored)
 	}
 	target.command(0, "ONLINE", "query", "SHOW CONSTRAINTS")
 	if target.cgctl(t.Context(), "query", "CREATE (:Account {n: 2})").wait() == 0 {

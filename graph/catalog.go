@@ -156,7 +156,9 @@ func DecodeCatalog(b []byte) (c Catalog, err error) {
 func CatalogID(bucket byte) VertexID { return VertexID{bucket} }
 
 // CatalogRowKey returns the key of a bucket's catalog row.
-func CatalogRowKey(bucket byte) []byte { return indexRowKey(IndexCatalog, "", CatalogID(bucket), 0) }
+func CatalogRowKey(bucket byte) []byte {
+	return indexRowKey(IndexCatalog, "", CatalogID(bucket), 0)
+}
 
 // HeldKeysRowKey returns the key under which a prepared transaction stages its key sets.
 func HeldKeysRowKey(bucket byte) []byte {

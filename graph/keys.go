@@ -12,8 +12,8 @@ import (
 const hashLen = 8
 
 // HashKey returns the key of some property values: their hashes, one after the other. Values that
-// Cypher calls equal have one hash. Different values may too, so a key only finds candidates. Hashes
-// are stored.
+// Cypher calls equal have one hash. Different values may too, so a key only finds candidates.
+// Hashes are stored.
 func HashKey(values ...any) string {
 	var key []byte
 	for _, v := range values {
@@ -99,7 +99,8 @@ type KeySet struct {
 
 // NewKeySet returns the set of some results of HashKey.
 func NewKeySet(on Keyed, keys []string) KeySet {
-	return KeySet{Keyed: on, keys: strings.Join(slices.Compact(slices.Sorted(slices.Values(keys))), "")}
+	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
+	return KeySet{Keyed: on, keys: strings.Join(keys, "")}
 }
 
 func (s *KeySet) len() int { return len(s.keys) / (hashLen * len(s.Properties)) }

@@ -28,7 +28,8 @@ func TestIndexesObeyRights(t *testing.T) {
 		}
 		return strings.Join(cells, " "), nil
 	}
-	const find = "MATCH (n:Tag) WHERE n.name IN ['Own', 'Hidden', 'Made'] RETURN n.name ORDER BY n.name"
+	const find = "MATCH (n:Tag) WHERE n.name IN ['Own', 'Hidden', 'Made'] " +
+		"RETURN n.name ORDER BY n.name"
 	for _, step := range [][3]string{
 		{admin, "MATCH (f:Function) SET f:Tag", ""},
 		{admin, "CREATE CONSTRAINT tag FOR (n:Tag) REQUIRE n.name IS UNIQUE", ""},

@@ -155,7 +155,8 @@ func testSchemaStatements(n *testNode) {
 }
 
 func testConstraint(n *testNode) {
-	n.mustCypher("CREATE CONSTRAINT ZConstraint_u IF NOT EXISTS FOR (n:ZConstraint) REQUIRE n.i IS UNIQUE")
+	n.mustCypher("CREATE CONSTRAINT ZConstraint_u IF NOT EXISTS " +
+		"FOR (n:ZConstraint) REQUIRE n.i IS UNIQUE")
 	n.mustCypher("MERGE (:ZConstraint {i:1})")
 	n.wantRows("MATCH (n:ZConstraint) RETURN n.i", "1")
 
@@ -236,7 +237,8 @@ func testIndexResharded(n *testNode) {
 	n.mustCypher("CREATE CONSTRAINT FOR (n:Moved) REQUIRE n.k IS UNIQUE")
 	add := func(from int) {
 		n.mustCypher(fmt.Sprintf("UNWIND range(%d, %d) AS k CREATE (:Moved {k: k})", from, from+49))
-		n.wantRows("UNWIND range(0, 199) AS k MATCH (n:Moved {k: k}) RETURN count(n)", fmt.Sprint(from+50))
+		n.wantRows("UNWIND range(0, 199) AS k MATCH (n:Moved {k: k}) RETURN count(n)",
+			fmt.Sprint(from+50))
 		for k := 0; k < from+50; k += 10 {
 			n.wantDuplicate(fmt.Sprintf("CREATE (:Moved {k: %d})", k))
 		}

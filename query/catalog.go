@@ -58,8 +58,8 @@ func (e *Env) withIndexes(ctx context.Context, q *plan.Query, o plan.Options,
 	return q, nil
 }
 
-// ExplainIndexed is Explain with the declared indexes. It calls open for the graph only if one could
-// serve the query.
+// ExplainIndexed is Explain with the declared indexes. It calls open for the graph only if one
+// could serve the query.
 func (e *Env) ExplainIndexed(ctx context.Context, text string, open func() (*Env, error)) (
 	string, error) {
 	o := e.planOptions(nil)

@@ -124,8 +124,8 @@ func (c *schemaChange) declare(all graph.Catalog, want *graph.IndexDef) (graph.C
 	}
 	old := all[at]
 	same := old.Equal(&want.Keyed) && old.Unique == want.Unique
-	exists := graph.Errorf(opExecute, graph.KindExists, "%s %s already exists, on %s(%s)", nounOf(&old),
-		old.Name, old.Label, strings.Join(old.Order, ", "))
+	exists := graph.Errorf(opExecute, graph.KindExists, "%s %s already exists, on %s(%s)",
+		nounOf(&old), old.Name, old.Label, strings.Join(old.Order, ", "))
 	switch {
 	case old.State > graph.IndexOnline:
 		return nil, exists.WithRemedy("it is being dropped; DROP %s finishes that",
@@ -206,9 +206,9 @@ func (c *schemaChange) advance(ctx context.Context, to graph.IndexState) error {
 	})
 }
 
-// settle returns a snapshot that has every write that a shard judged by an earlier catalog. A strong
-// read of all shards waits for the transactions prepared before it: the first for the catalog's,
-// the second for those that were prepared until then.
+// settle returns a snapshot that has every write that a shard judged by an earlier catalog. A
+// strong read of all shards waits for the transactions prepared before it: the first for the
+// catalog's, the second for those that were prepared until then.
 func (c *schemaChange) settle(ctx context.Context) (Source, error) {
 	for range 2 {
 		src, err := c.to.Latest(ctx)

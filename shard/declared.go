@@ -7,8 +7,8 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// catalog returns the newest catalog of the shard. The state caches it; whoever writes a catalog row
-// calls forgetCatalog.
+// catalog returns the newest catalog of the shard. The state caches it; whoever writes a catalog
+// row calls forgetCatalog.
 func (a *applier) catalog() (graph.Catalog, error) {
 	if a.st.catalog == nil {
 		_, value, err := a.newest(graph.CatalogRowKey(byte(a.st.desc.Slots.Lo >> 8)))
@@ -85,7 +85,8 @@ func (x *evaluation) entriesOf(catalog graph.Catalog, row, old, next []byte) err
 	return err
 }
 
-func (x *evaluation) entry(d *graph.IndexDef, id graph.VertexID, before, after *graph.Vertex) error {
+func (x *evaluation) entry(d *graph.IndexDef, id graph.VertexID,
+	before, after *graph.Vertex) error {
 	var old, key string
 	var had, has bool
 	if before != nil {
