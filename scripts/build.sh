@@ -5,8 +5,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# grpcnotrace leaves out gRPC's trace pages with 5 MB of templates, and pebblegozstd a second zstd.
-tags="grpcnotrace pebblegozstd ${TAGS:-}"
+# The tags leave out gRPC's trace pages with 5 MB of templates, a second zstd, and the HTTP/2 of
+# net/http, which gRPC does not use.
+tags="grpcnotrace pebblegozstd nethttpomithttp2 ${TAGS:-}"
 ldflags="-s -w -funcalign=16 -X main.version=$2"
 if [[ ${3:-} == static ]]; then
 	# netgo and osusergo avoid the parts of libc that load shared libraries at run time.
@@ -15,11 +16,13 @@ if [[ ${3:-} == static ]]; then
 fi
 
 # Inlining costs space, and gains nothing in dependencies that are off the query and write paths.
-cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcontextprotocol}
-	github.com/{segmentio/encoding,google/jsonschema-go,minio/minio-go,cockroachdb/errors}
-	github.com/hashicorp/{memberlist,go-sockaddr} github.com/grpc-ecosystem go.opentelemetry.io
-	gopkg.in go.yaml.in github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin}
-	github.com/codegraphdb/codegraph/query/analysis)
+cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcontextprotocol,prometheus}
+	github.com/{segmentio/encoding,google/jsonschema-go,minio/minio-go,cockroachdb/errors,boltdb}
+	github.com/hashicorp/{memberlist,go-sockaddr,go-msgpack,go-metrics} github.com/grpc-ecosystem
+	go.opentelemetry.io gopkg.in go.yaml.in net/{http,rpc} encoding/{gob,xml,asn1} crypto/x509
+	runtime/pprof internal/profile google.golang.org/protobuf/{internal/filedesc,reflect/protodesc,types}
+	github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin,query/analysis,cluster/placement}
+	github.com/codegraphdb/codegraph/node/{backups,recovery,rebalance,jobs,operators,settings})
 gcflags=()
 for module in "${cold[@]}"; do gcflags+=("-gcflags=$module/...=-l"); done
 
