@@ -32,7 +32,7 @@ func (a *app) checkCommand() *cobra.Command {
 			"Report the changed symbols, what they affect, the tests to run, and violations of the " +
 			"policy. -o markdown and -o sarif are for pull requests. The exit code is 8 if a rule " +
 			"fails or cannot be evaluated.",
-		Example:     "  cgctl check\n  cgctl check --base origin/main -o sarif > codegraph.sarif",
+		Example:     "  cgctl check\n  cgctl check --base origin/main -o sarif",
 		Args:        cobra.MaximumNArgs(1),
 		Annotations: map[string]string{formatsKey: "markdown sarif"},
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -44,7 +44,7 @@ func (a *app) planCommand() *cobra.Command {
 	rename := verb(queryv1.Refactoring_REFACTORING_RENAME, cobra.ExactArgs(2), &cobra.Command{
 		Use: "rename SYMBOL NEW_NAME", Short: "Plan renaming a symbol, with its overrides",
 		Example: "  cgctl plan rename Store.Put Save\n" +
-			"  cgctl plan rename Store.Put Save --patch | git apply"})
+			"  cgctl plan rename Store.Put Save --patch"})
 	f := rename.Flags()
 	f.BoolVar(&flags.on, "patch", false, "print a diff for git apply instead of the plan")
 	f.BoolVar(&flags.uncertain, "allow-uncertain", false,

@@ -64,7 +64,7 @@ func (a *app) findBase(ctx context.Context, c *codegraph.Client, project *ingest
 		case ok:
 			if ref, ok = project.MergeBase(ctx, commit); !ok {
 				return nil, invalid("HEAD and %s have no common commit", shortRevision(commit)).
-					WithRemedy("fetch more history, for example with `git fetch --unshallow`")
+					WithRemedy("fetch the full history if this is a shallow clone")
 			}
 		case gitName(ref):
 			return nil, graph.Errorf("", graph.KindNotFound, "git does not know the revision %q", ref).

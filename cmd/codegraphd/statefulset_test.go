@@ -269,7 +269,7 @@ func TestStatefulSetPorts(t *testing.T) {
 		spec
 		ports []string
 	}{"peers": {peers, []string{"peer", "gossip", "gossip-udp"}},
-		"client": {client, []string{"client"}}} {
+		"client": {client, []string{"client", "http"}}} {
 		var names []string
 		for _, p := range want.Ports {
 			names = append(names, p.TargetPort)

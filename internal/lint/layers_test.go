@@ -64,7 +64,6 @@ const layers = `
     query/draft query/plan query/read query/fragment query/exec graph/document vector
     internal/shardsearch query/search query/analysis < query
 2 | graph graph/document internal/changeset internal/shardsearch query/read query/search
-
     graph/camel < query/analysis
 2 | graph query/value                     < query/querytest/tck
 2 |                                       < query/querytest/random

@@ -32,6 +32,7 @@ func (c *slowCluster) Open(context.Context, *queryv1.ReadOptions) (*Reading, err
 func (c *slowCluster) Await(context.Context, uint64) []string { return nil }
 func (c *slowCluster) Others() []string                       { return []string{"gone"} }
 func (c *slowCluster) Statistics() *statistics.Graph          { return nil }
+func (c *slowCluster) RequireIndexes(context.Context) error   { return nil }
 
 func (c *slowCluster) Peer(string) (peerv1.QueriesServiceClient, error) {
 	time.Sleep(c.takes)
