@@ -134,7 +134,7 @@ func (c *schemaChange) declare(all graph.Catalog, want *graph.IndexDef) (graph.C
 		c.index = &old
 	case want.Unique && !old.Unique: // succeeding would promise what does not hold
 		return nil, exists.WithRemedy("drop the index first; a constraint brings its own")
-	case !c.Optional && !(same && old.Creator == want.Creator):
+	case !c.Optional && (!same || old.Creator != want.Creator):
 		return nil, exists.WithRemedy("write IF NOT EXISTS, or drop it first")
 	}
 	return all, nil

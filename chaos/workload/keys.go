@@ -64,7 +64,7 @@ func (*uniqueKeys) Setup(ctx context.Context, env *Env) error {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }()
 	for {
 		_, _, err := query(ctx, ask{db: db}, createConstraint, nil)
 		if ctx.Err() != nil || history.OutcomeOf(err) != history.Info {

@@ -400,7 +400,7 @@ func (x *fileScan) inScript(i int) (verdict, string) {
 func (x *fileScan) namespace(name string) bool {
 	for i, t := range x.tokens {
 		if t.text == name && (x.at(i-1) == "as" && x.at(i-2) == "*" || x.clause(i) == "import" &&
-			x.finder.reexportsNamespace(name) || x.at(i+1) == "=" && x.is(i+2, "require await")) {
+			x.reexportsNamespace(name) || x.at(i+1) == "=" && x.is(i+2, "require await")) {
 			return true
 		}
 	}

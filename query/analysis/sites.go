@@ -340,9 +340,10 @@ func (x *fileScan) classify(i int, t token) {
 			v, site.Evidence = uncertain, "may be a shorthand property"
 		}
 	}
-	if v == related {
+	switch v {
+	case related:
 		x.sites = append(x.sites, site)
-	} else if v == uncertain {
+	case uncertain:
 		x.doubt(site.Place, site.Evidence)
 	}
 }

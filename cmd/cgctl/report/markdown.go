@@ -56,16 +56,16 @@ func (m *markdown) table(title string, rows [][]string, headers ...string) {
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintf(m, "\n### %s (%d)\n\n| %s |\n|%s\n", title, len(rows), strings.Join(headers, " | "),
-		strings.Repeat("---|", len(headers)))
+	fmt.Fprintf(&m.Builder, "\n### %s (%d)\n\n| %s |\n|%s\n", title, len(rows),
+		strings.Join(headers, " | "), strings.Repeat("---|", len(headers)))
 	for _, row := range rows[:min(len(rows), maxRows)] {
 		for _, cell := range row {
-			fmt.Fprintf(m, "| %s ", escape.Replace(safetext.Line(safetext.Clip(cell, 500))))
+			fmt.Fprintf(&m.Builder, "| %s ", escape.Replace(safetext.Line(safetext.Clip(cell, 500))))
 		}
 		m.WriteString("|\n")
 	}
 	if len(rows) > maxRows {
-		fmt.Fprintf(m, "\n%d more are not shown.\n", len(rows)-maxRows)
+		fmt.Fprintf(&m.Builder, "\n%d more are not shown.\n", len(rows)-maxRows)
 	}
 }
 
@@ -152,7 +152,7 @@ func notes(c *queryv1.CheckChangeResponse) []string {
 // Markdown renders a check for a pull request comment.
 func Markdown(c *queryv1.CheckChangeResponse) string {
 	var m markdown
-	fmt.Fprintf(&m, "## codegraph check %s\n\nCompared with %s at %s.\n", Verdict(c),
+	fmt.Fprintf(&m.Builder, "## codegraph check %s\n\nCompared with %s at %s.\n", Verdict(c),
 		escape.Replace(safetext.Line(c.GetBase().GetRepo())),
 		escape.Replace(safetext.Line(c.GetBase().GetRevision())))
 	for _, s := range Sections(c) {
