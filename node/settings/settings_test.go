@@ -76,7 +76,8 @@ func TestEverySettingHasAllSources(t *testing.T) {
 		"slow-query": "7s", "topology-size": "7MiB", "max-cluster-version": "1",
 		"rebalance-interval": "7s", "search-cache-size": "7MiB", "backup-locations": "s3://b/p",
 		"auth-max-staleness": "7s", "rate-limit": "7", "source-roots": "/srv",
-		"trace-endpoint": "http://collector:4318", "trace-sample-ratio": "0.5"}
+		"trace-endpoint": "http://collector:4318", "trace-sample-ratio": "0.5",
+		"http-tls": "off", "http-origins": "https://tools.example"}
 	for _, s := range All {
 		if s.Doc == "" {
 			t.Errorf("%s has no description", s.Key)
@@ -183,7 +184,9 @@ func TestSettingKeys(t *testing.T) {
 		backup-key-file slow-query workers worker-memory retention scrub-every scrub-rate
 		trace-endpoint trace-sample-ratio log-level
 		auth-bootstrap-token-file auth-max-staleness oidc-issuer oidc-audience oidc-user-claim
-		oidc-groups-claim audit-log-file rate-limit gossip-key-file source-roots`)
+		oidc-groups-claim audit-log-file rate-limit gossip-key-file source-roots
+		listen-http http-tls-cert http-tls-key http-tls http-hosts http-origins webhook-secret-file
+		webhook-token-file`)
 	var got []string
 	for _, s := range All {
 		got = append(got, s.Key)
