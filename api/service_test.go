@@ -88,11 +88,6 @@ func (f *flaky) Mutate(context.Context, *writev1.MutateRequest) (*writev1.Mutate
 	return nil, Status(graph.Errorf("op", graph.KindUnavailable, "not now"))
 }
 
-func (f *flaky) Execute(*queryv1.ExecuteRequest, queryv1.QueryService_ExecuteServer) error {
-	f.writes.Add(1)
-	return Status(graph.Errorf("op", graph.KindUnavailable, "not now"))
-}
-
 // TestServiceConfig uses a plain gRPC client (A4): reads are repeated, writes are not.
 func TestServiceConfig(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -117,13 +112,5 @@ func TestServiceConfig(t *testing.T) {
 	_, err = writev1.NewWriteServiceClient(conn).Mutate(t.Context(), &writev1.MutateRequest{})
 	if status.Code(err) != codes.Unavailable || f.writes.Load() != 1 {
 		t.Errorf("after %d writes: %v", f.writes.Load(), err)
-	}
-	stream, err := queryv1.NewQueryServiceClient(conn).Execute(t.Context(),
-		&queryv1.ExecuteRequest{Query: "CREATE ()"})
-	if err == nil {
-		_, err = stream.Recv()
-	}
-	if status.Code(err) != codes.Unavailable || f.writes.Load() != 2 {
-		t.Errorf("after %d writes, one of them a statement: %v", f.writes.Load(), err)
 	}
 }

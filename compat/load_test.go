@@ -13,11 +13,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/resolver/manual"
-	"google.golang.org/grpc/status"
 
 	"github.com/codegraphdb/codegraph"
 	"github.com/codegraphdb/codegraph/api"
@@ -142,16 +140,6 @@ func (l *load) write(ctx context.Context) error {
 }
 
 func plainRead(ctx context.Context, conn *grpc.ClientConn) error {
-	err := plainReadOnce(ctx, conn)
-	// The published policy does not retry Execute, which may write.
-	for wait := 50 * time.Millisecond; status.Code(err) == codes.Unavailable && wait < time.Second; {
-		time.Sleep(wait)
-		err, wait = plainReadOnce(ctx, conn), 3*wait
-	}
-	return err
-}
-
-func plainReadOnce(ctx context.Context, conn *grpc.ClientConn) error {
 	stream, err := queryv1.NewQueryServiceClient(conn).Execute(ctx,
 		&queryv1.ExecuteRequest{Query: readQuery})
 	for err == nil {

@@ -13,6 +13,8 @@ import (
 
 const question = "write a snapshot to disk"
 
+const remedy = "cgctl upgrade finalize"
+
 // repository is a copy of a real package, with one file that the tests rewrite.
 type repository struct {
 	*cluster
@@ -65,6 +67,7 @@ func (r *repository) exercise() {
 func (c *cluster) content(when string) (out string) {
 	c.t.Helper()
 	for _, query := range []string{
+		// The previous release's MATCH (n) omits these kinds; the edges and checkCypher cover them.
 		"MATCH (n) WHERE NOT n:ExternalSymbol AND NOT n:UnresolvedRef " +
 			"RETURN n.key, labels(n), n.path, n.line, n.signature, n.doc, n.seen, n.n, n.day " +
 			"ORDER BY n.key",
@@ -91,7 +94,6 @@ func (c *cluster) unchanged(what, past string, step func()) {
 
 func (c *cluster) wantFeaturesOff() {
 	c.t.Helper()
-	const remedy = "cgctl upgrade finalize"
 	c.says(true, remedy, "search", question)
 	c.says(false, remedy, "search", question, "--mode=semantic")
 	c.says(false, remedy, "symbol", "Disk", "--source")
@@ -112,6 +114,8 @@ func TestRollingUpgrade(t *testing.T) {
 	c.unchanged("upgrading two nodes", past, func() { c.roll(current, 0, 1) })
 	r.exercise()
 	c.wantFeaturesOff()
+	c.checkCypher()
+	c.says(false, remedy, "query", createConstraint, "--address="+c.Addresses()[0], "--gateway")
 	c.says(false, "supports only version 1", "upgrade", "finalize")
 
 	c.roll(current, 2)
@@ -133,12 +137,16 @@ func TestRollingUpgrade(t *testing.T) {
 	r.commit(current)
 	r.wantEqualSearches()
 	r.wantNoStaleVector()
+	c.unchanged("indexing", past, func() { c.cgctl(current, "query", createConstraint) })
 	r.exercise()
+	c.checkCypher()
+	c.checkConstraint()
 
 	c.unchanged("splitting", past, func() { c.cgctl(current, "shard", "split", "1", "--wait") })
 	r.exercise()
 	c.unchanged("merging", past, func() { c.cgctl(current, "shard", "merge", "2", "3", "--wait") })
 	r.exercise()
+	c.checkConstraint()
 
 	c.restart(2, previous)
 	c.wantExit(2, "has format 5")

@@ -207,7 +207,7 @@ const layers = `
 5 | graph query/querytest/tck query/querytest/reference query/querytest/graded query/value api/...
     codegraph node/wire internal/localcluster < internal/tck
 5 |                                       < internal/stdapi
-5 | codegraph api api/... internal/localcluster < compat
+5 | codegraph graph api api/... internal/localcluster < compat
 `
 
 // testLayers says what the tests of a package may import beyond what its code may: drivers that

@@ -47,7 +47,7 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest, inBa
 	if id == (graph.TxnID{}) && len(metadata.ValueFromIncomingContext(ctx, retryHeader)) > 0 {
 		return graph.Errorf("query.Execute", graph.KindUnknown,
 			"the client retried a write that has no request id; its first attempt may have committed").
-			WithRemedy("set request_id, or use the current service_config.json")
+			WithRemedy("check whether it has, and set request_id on writes")
 	}
 	if inBatches {
 		return q.commitBatches(ctx, id, req, params, send)
