@@ -233,6 +233,10 @@ func (w *web) testStandalone(t *testing.T) {
 	})
 	other.send("", queryRoute, `{"query": "RETURN 7"}`).want(t, 401, "unauthorized")
 	other.send("reader", queryRoute, `{"query": "RETURN 7"}`).want(t, 200, "[[7]]")
+	for _, gateway := range []*web{w, other} {
+		gateway.send("admin", "POST /api/v1/repositories/sync", fmt.Sprintf(
+			`{"repo": "local", "source": {"url": %q}}`, w.path("shop"))).want(t, 403, "source-roots")
+	}
 	must(t, p.cmd.Process.Signal(syscall.SIGTERM))
 	if p.wait() != 0 {
 		t.Error(p)

@@ -54,7 +54,7 @@ func (s *ScanSpec) Matches(value string) bool {
 	return strings.Contains(value, s.Value)
 }
 
-// Finds tells whether a scan finds a vertex. One that is only pointed at is in no stored index.
+// Finds tells whether a scan finds a vertex. An external vertex is in no stored index.
 func (s *ScanSpec) Finds(v *Vertex) bool {
 	if s.Index.Derived() {
 		return v.Kind != KindNone && s.findsDerived(v)

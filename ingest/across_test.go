@@ -15,7 +15,7 @@ import (
 )
 
 // TestAcrossRepositories ingests each top-level directory of an archive in testdata/across as a
-// repository, and asks the hand-written questions of its "want" part. A repository's facts do not
+// repository, and runs the model-labelled queries of its "want" part. A repository's facts do not
 // depend on the others, so the order of ingest cannot matter.
 func TestAcrossRepositories(t *testing.T) {
 	files, err := filepath.Glob("testdata/across/*.txt")

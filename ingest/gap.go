@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"path"
-	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/lang"
@@ -28,31 +27,13 @@ func hidesCode(file, language, reason string) bool {
 	return language != "" || lang.Unread(file) || manifestNames[path.Base(file)]
 }
 
-// guestLanguages are the extensions of languages that this build may not read, by the family whose
-// code they call.
-var guestLanguages = map[graph.LanguageSet]map[string]bool{
-	graph.FamilyGo:         lang.WordSet(`.s`),
-	graph.FamilyPython:     lang.WordSet(`.pyx .pxd .qmd .rmd`),
-	graph.FamilyJavaScript: lang.WordSet(`.astro .coffee .mdx .res .cljs`),
-	graph.FamilyJVM:        lang.WordSet(`.kt .kts .scala .groovy .clj .jsp`),
-	graph.FamilyC: lang.WordSet(`.m .mm .swift .cu .cuh .cl .asm .s .zig .nim .d .f .f90 .f95
-		.pyx .pxd`),
-	graph.FamilyRuby: lang.WordSet(`.erb`),
-}
-
 // gapFamilies returns the languages whose callers a skipped or partial file may hide. A manifest or
 // a directory may hide any.
 func gapFamilies(file, language, reason string) graph.LanguageSet {
 	if language != "" || reason != SkipLanguage && !lang.Unread(file) {
 		return graph.FamilyOf(language)
 	}
-	set := graph.FamilyOther
-	for family, extensions := range guestLanguages {
-		if extensions[strings.ToLower(path.Ext(file))] {
-			set |= family
-		}
-	}
-	return set
+	return graph.FamilyOther | graph.FamiliesCalledBy(file)
 }
 
 // readAnyway reports whether a file that looks like no text is a manifest that was decoded.

@@ -39,9 +39,17 @@ func TestIndexes(t *testing.T) {
 		{"merge sees its changes", testMergeSeesChanges},
 		{"concurrent merges", testConcurrentMerges}, {"statements", testSchemaStatements},
 		{"constraint", testConstraint}, {"write service", testConstraintInMutate},
+		{"batches", testConstraintInBatches},
 		{"built beside writes", testBuiltBesideWrites}, {"split and merge", testIndexResharded}} {
 		t.Run(test.name, func(t *testing.T) { test.run(n.in(t)) })
 	}
+}
+
+func testConstraintInBatches(n *testNode) {
+	n.mustCypher("CREATE CONSTRAINT FOR (n:Batched) REQUIRE n.id IS UNIQUE")
+	n.wantRows("UNWIND [1, 1, 2] AS i CALL (i) { CREATE (:Batched {id: i}) } IN TRANSACTIONS "+
+		"OF 1 ROW ON ERROR CONTINUE REPORT STATUS AS s WITH s WHERE s.committed RETURN count(*)", "2")
+	n.wantRows("MATCH (n:Batched) RETURN sum(n.id)", "3")
 }
 
 func testBulkMerge(n *testNode) {

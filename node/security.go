@@ -90,6 +90,7 @@ func (n *Node) runSecurity(ctx context.Context) {
 func (n *Node) securityWarnings() (out []string) {
 	exposed := !n.opts.LocalClientsOnly() || slices.ContainsFunc(n.meta.state.Snapshot().Nodes(),
 		func(other cluster.Node) bool { return !settings.Loopback(other.ClientAddr) })
+	exposed = exposed || n.opts.ListenHTTP != "" && !settings.Loopback(n.opts.ListenHTTP)
 	if exposed && n.current.Load() && !n.security.guard.Enforced() {
 		out = append(out, "authentication is off and a node listens beyond loopback: anyone who can "+
 			"connect has full access; run `cgctl auth enable`")

@@ -90,6 +90,7 @@ func (e *Env) CheckChange(ctx context.Context, req analysis.CheckRequest) (
 type ruleRows struct {
 	columns []string
 	rows    [][]any
+	bytes   int // as text
 }
 
 func (r *ruleRows) Header(columns []string) error {
@@ -98,7 +99,13 @@ func (r *ruleRows) Header(columns []string) error {
 }
 
 func (r *ruleRows) Rows(b Batch) error {
-	r.rows = append(r.rows, b.Rows()...)
+	const maxBytes = 16 << 20
+	for _, row := range b.Rows() {
+		if r.bytes += len(fmt.Sprint(row...)); r.bytes > maxBytes {
+			return fmt.Errorf("the result is larger than %d MiB", maxBytes>>20)
+		}
+		r.rows = append(r.rows, row)
+	}
 	return nil
 }
 
@@ -107,7 +114,8 @@ func (r *ruleRows) Rows(b Batch) error {
 func (e *Env) queryRule(ctx context.Context, st analysis.State, text string,
 	params map[string]any) ([]string, [][]any, error) {
 	const maxViolations = 10_000
-	env := &Env{Source: st.Source, Snapshot: st.Snapshot, Limits: e.Limits, Functions: e.Functions}
+	env := &Env{Source: st.Source, Snapshot: st.Snapshot, Limits: e.Limits, Functions: e.Functions,
+		Restricted: e.Restricted}
 	env.Limits.MaxRows, env.Limits.AllowPartial = maxViolations, false
 	var result ruleRows
 	t, err := env.Execute(ctx, text, params, &result)
@@ -119,8 +127,13 @@ func (e *Env) queryRule(ctx context.Context, st analysis.State, text string,
 		return nil, nil, fmt.Errorf("line %d of the query: %s", w.Line,
 			strings.TrimSuffix(w.Msg+"; "+w.Hint, "; "))
 	}
-	if slices.ContainsFunc(t.Gaps, func(g Gap) bool { return g.Partial || g.Cause == GapLimit }) {
-		err = errors.New(boundText(read.RowLimit(maxViolations)))
+	for _, g := range t.Gaps {
+		switch {
+		case g.Cause == GapNotIndexed:
+			err = errors.New("a rule cannot use stored source or vectors")
+		case g.Partial || g.Cause == GapLimit:
+			err = errors.New(boundText(read.RowLimit(maxViolations)))
+		}
 	}
 	return result.columns, result.rows, err
 }

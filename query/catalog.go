@@ -114,12 +114,8 @@ func (c *call) listCatalog(p *ProcedureCall, constraints bool) error {
 		if constraints {
 			kind = "UNIQUENESS"
 		}
-		properties := make([]any, len(d.Order))
-		for i, name := range d.Order {
-			properties[i] = name
-		}
 		if d.Unique || !constraints {
-			err = p.Yield(d.Name, state, kind, "NODE", []any{d.Label}, properties, partner)
+			err = p.Yield(d.Name, state, kind, "NODE", []any{d.Label}, textList(d.Order), partner)
 		}
 	}
 	return err

@@ -26,8 +26,7 @@
 //   - No edge is taken twice in one MATCH. * and *m.. have no upper bound but those of the query.
 //   - (n) without a label is any vertex, also one that is only pointed at. No stored index has
 //     those, nor the paths, keys and the like of user-created vertices: scans add
-//
-// graph.IndexExternal     and graph.IndexUser, so that no plan changes the rows.
+//     graph.IndexExternal and graph.IndexUser, so that no plan changes the rows.
 //   - The places of an edge, r.line too, are read from the side of its source.
 //   - A query that writes is one transaction (Write). What ingest gave takes labels and properties
 //     on top; other changes of it are refused by name.

@@ -195,7 +195,8 @@ def breaking(e: Evaluation) -> None:
                 top = s["qualified_name"].split(".")[-2] if s["kind"] in ("Method", "Field") else s["name"]
                 ours.add((directory, "" if (directory, "") in theirs else top))
         both = len(ours & theirs)
-        e.verdict(bool(theirs), f"breaking changes in {module} {old}..{new}: precision "
+        e.verdict(both > 0 and both >= 0.8 * len(ours) and both >= 0.6 * len(theirs),
+                  f"breaking changes in {module} {old}..{new}: precision "
                   f"{share(both, len(ours))}, recall {share(both, len(theirs))}")
         for label, names in ("only ours", ours - theirs), ("only apidiff", theirs - ours):
             if names:
@@ -305,7 +306,7 @@ def tests(e: Evaluation) -> None:
                 missed += 1
                 detail(f"{s['qualified_name']}: a test that was not selected fails")
             e.restore(tree)
-        e.verdict(missed == 0 and noticed > 0,
+        e.verdict(missed == 0 and noticed > 0 and done == BREAKS,
                   f"test selection in {name}: {done} functions broken; selected tests fail for {noticed}, others "
                   f"for {missed}; {share(selections, done * len(healthy))} of all test runs selected")
 

@@ -12,7 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/query/querytest/memory"
 )
 
-// Answers counts the functions by what `callers` says of them.
+// Answers counts the functions by the completeness of their `callers` result.
 type Answers struct {
 	Functions int `json:"functions"`
 	Complete  int `json:"complete"`
@@ -64,7 +64,7 @@ func (c *comparison) answers(ctx context.Context, src string) error {
 }
 
 // listed reports whether an answer has the call at a site. An edge keeps only its first sites, so
-// what ingest said of the site counts too.
+// the site's extracted facts count too.
 func (c *comparison) listed(src string, site place, answer *query.Relations) (bool, error) {
 	for _, m := range callEdges(c.ours.edges[site]) {
 		if m.Key == answer.Symbol.Key {

@@ -136,7 +136,10 @@ func (l *localGraph) lead(ctx context.Context) {
 
 func (l *localGraph) setStatus(status string) {
 	path := filepath.Join(l.dir, statusFile)
-	err := cmp.Or(os.WriteFile(path+".new", []byte(status), 0o600), os.Rename(path+".new", path))
+	err := os.WriteFile(path+".new", []byte(status), 0o600)
+	if err == nil {
+		err = os.Rename(path+".new", path)
+	}
 	if err != nil {
 		l.app.note("%v", err)
 	}
@@ -191,7 +194,9 @@ func (l *localGraph) startNode(ctx context.Context) (node *localcluster.Cluster,
 		return nil, err
 	}
 	if err = node.Start(); graph.IsKind(err, graph.KindConflict) {
-		err = cmp.Or(node.ChoosePorts(), node.SetBinary(0, binary), node.Start())
+		if err = node.ChoosePorts(); err == nil {
+			err = node.Start()
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -14,8 +14,7 @@ import (
 )
 
 const (
-	matches       = 10 // listed for a question
-	previewed     = 2  // of them, after the first, with some source
+	matches       = 15 // listed for a question
 	previewLines  = 20
 	shownRelated  = 8
 	maxLineLength = 400
@@ -209,10 +208,10 @@ func (r *result) otherMatches(found *queryv1.SearchResponse) {
 			continue
 		}
 		r.line("%s", r.symbol(s))
-		if i <= previewed && i < len(found.GetSnippets()) {
+		if i < len(found.GetSnippets()) {
 			text := found.GetSnippets()[i]
 			lines := sourceLines(text)
-			if r.source(text.GetLine(), lines, r.budget/12) < len(lines) || text.GetTruncated() {
+			if r.source(text.GetLine(), lines, r.budget/(12*i)) < len(lines) || text.GetTruncated() {
 				r.line("...")
 			}
 		}

@@ -53,7 +53,6 @@ var (
 	boolType    = &goType{kind: tBasic, name: "bool"}
 	intType     = &goType{kind: tBasic, name: "int"}
 	stringType  = &goType{kind: tBasic, name: "string"}
-	errorType   = &goType{kind: tBasic, name: "error"}
 	byteType    = &goType{kind: tBasic, name: "uint8"}
 	runeType    = &goType{kind: tBasic, name: "int32"}
 	anyType     = &goType{kind: tInterface}

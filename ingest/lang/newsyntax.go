@@ -21,11 +21,14 @@ var (
 	bareAmpersand = respelling{fill: '|', local: true,
 		pattern: regexp.MustCompile(`(?:^|[^&])(&)(?:$|[^&=])`)}
 	newOfExpression = respelling{fill: 'N', local: true, pattern: regexp.MustCompile(`\b(n)ew\(`)}
-	templateString  = respelling{fill: 'f',
+	// Without its =, a generic alias reads as a defined type.
+	genericAlias = respelling{fill: ' ', local: true,
+		pattern: regexp.MustCompile(`(?m)^\s*(?:type\s+)?\w+\[\w+(?:,\s*\w+)*\s+[^=\n]+\]\s*(=)`)}
+	templateString = respelling{fill: 'f',
 		pattern: regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`)}
 
 	respellings = [grammars][]respelling{
-		Go:         {newOfExpression},
+		Go:         {newOfExpression, genericAlias},
 		Python:     {templateString},
 		JavaScript: {bareAmpersand},
 		TypeScript: {typeofImport},

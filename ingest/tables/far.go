@@ -128,8 +128,8 @@ func (a *analyzer) markOwn() {
 	}
 }
 
-// missing reports whether a path that the tree does not have lies in a namespace of the project, as
-// generated code does that is ignored.
+// missing reports whether an undefined qualified name belongs to one of the project's namespaces,
+// for example because it is defined in ignored generated code.
 func (a *analyzer) missing(far string) bool {
 	e := a.root
 	for part := range strings.SplitSeq(far, ".") {

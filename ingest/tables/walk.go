@@ -255,7 +255,7 @@ func (w *walker) member(obj value, i int, want want) value {
 		if x, on := w.inType(obj.typ, name, want); x != nil { // the tree adds to it
 			return w.valueOf(x, on, i, want)
 		}
-		if v.ent = w.farther(e, name); obj.named && want == aPath { // the path goes on
+		if v.ent = w.farther(e, name); obj.named && want == aPath { // more segments follow
 			return w.valueOf(v.ent, typ{}, i, want)
 		}
 	case e.isRoom() && obj.named:

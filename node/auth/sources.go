@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"google.golang.org/grpc/metadata"
+
+	"github.com/codegraphdb/codegraph/api"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/roots"
@@ -25,10 +28,11 @@ func checkAddJob(c *Call, req any) error {
 }
 
 // checkSourcePaths confines the server paths that a source names to the source roots. Without
-// roots, only a client on the loopback interface may name paths.
+// roots, only a gRPC client on the loopback interface may name paths.
 func (c *Call) checkSourcePaths(paths ...string) error {
 	allowed := c.guard.SourceRoots
-	if len(allowed) == 0 && net.ParseIP(address(c.ctx)).IsLoopback() {
+	relayed := len(metadata.ValueFromIncomingContext(c.ctx, api.ClientAddressHeader)) > 0
+	if len(allowed) == 0 && !relayed && net.ParseIP(address(c.ctx)).IsLoopback() {
 		return nil
 	}
 	for _, path := range paths {

@@ -119,7 +119,8 @@ func ParseRule(r *queryv1.PolicyRule) analysis.Rule {
 	case *queryv1.PolicyRule_Dependencies_:
 		out.Kind = analysis.RuleDependencies
 		for _, x := range r.GetDependencies().GetForbid() {
-			out.Forbid = append(out.Forbid, analysis.Restriction{From: x.GetFrom(), To: x.GetTo()})
+			out.Forbid = append(out.Forbid, analysis.Restriction{From: x.GetFrom(), To: x.GetTo(),
+				InternalOnly: x.GetInternalOnly()})
 		}
 	case *queryv1.PolicyRule_NoNewCycles_:
 		if level := r.GetNoNewCycles().GetLevel(); queryv1.CycleLevel_name[int32(level)] != "" {

@@ -59,6 +59,8 @@ func (c *comparison) breaking(ctx context.Context, local bool) (out []BreakingCh
 	return out, nil
 }
 
+const unexported = "it is no longer exported"
+
 // judge compares a symbol of the base with the head.
 func (c *comparison) judge(ctx context.Context, n node) (incompatibility, error) {
 	a, b := c.base.vertex[n], c.head.vertex[n]
@@ -66,7 +68,7 @@ func (c *comparison) judge(ctx context.Context, n node) (incompatibility, error)
 	case b == nil:
 		return c.judgeRemoved(n), nil
 	case a.Has(graph.FlagExported) && !b.Has(graph.FlagExported):
-		return incompatibility{"it is no longer exported", true}, nil
+		return incompatibility{unexported, true}, nil
 	case typeKinds.Has(a.Kind) && c.head.isAlias(n) && !c.base.isAlias(n):
 		return incompatibility{}, nil // moved, and its members are judged one by one
 	case typeKinds.Has(a.Kind) && a.Kind != b.Kind && !c.base.isAlias(n):
@@ -253,6 +255,8 @@ func (c *comparison) localUsers(ctx context.Context, nodes []node, why incompati
 			switch {
 			case strings.HasPrefix(why.reason, requires):
 				broken = e.typ == graph.Implements && c.head.lacksMembers(l.from, n)
+			case why.reason == unexported && family(user.Lang) == "typescript":
+				broken = uses(user, e.typ) && user.Path != c.base.vertex[n].Path && !c.fileEdited(user.Path)
 			case !broken:
 			case c.head.vertex[n] == nil && c.fileEdited(user.Path):
 				if broken, err = c.head.stillMentions(ctx, l.from, c.base.vertex[n].Name, n); err != nil {

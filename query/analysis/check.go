@@ -113,10 +113,10 @@ func (c *comparison) editedFiles() []string {
 // unreadFiles describes the edited code that ingest did not understand.
 func (c *comparison) unreadFiles(edited []string) (out []string) {
 	for _, p := range edited {
-		if f := c.head.files[p]; f != nil && f.lang != "" {
+		if f := c.head.files[p]; f != nil {
 			v := c.head.vertex[f.node]
-			if _, hides := c.head.hidesCode(f); hides || v.Status == graph.StatusPartial &&
-				!strings.Contains(v.Reason, "template") {
+			if _, hides := c.head.hidesCode(f); hides || f.lang != "" &&
+				v.Status == graph.StatusPartial && !strings.Contains(v.Reason, "template") {
 				out = append(out, p+": "+v.Reason)
 			}
 		}

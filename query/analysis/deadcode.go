@@ -168,6 +168,8 @@ func (d *deadCode) structuralDoubt(n node) string {
 		return "unused, but removing it may renumber the constants after it"
 	case lang == "typescript" && !d.isModule(d.fileOf(v)):
 		return "no known use, but a page may use the globals of a script"
+	case strings.HasSuffix(v.Path, ".d.ts"):
+		return "no known use, but a declaration file may describe or extend outside code"
 	case d.sharesDeclaration(n):
 		return "unused, but declared together with another name"
 	case lang != "go" && lang != "typescript" && lang != "python" && v.Lang != "java":

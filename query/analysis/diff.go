@@ -128,13 +128,17 @@ func clipped(v *graph.Vertex) bool {
 	return len(v.Signature) > 380 || lineCount(v) > 1 && strings.Contains(v.Signature, "//")
 }
 
-// fileEdited reports whether a file may differ. Without a list, it goes by size and length.
+// fileEdited reports whether a file may differ. Without a list, it goes by size, length and
+// the edges of the file itself, such as imports.
 func (c *comparison) fileEdited(p string) bool {
 	if c.edited != nil {
 		return c.edited[p]
 	}
 	a, b := c.base.files[p], c.head.files[p]
-	return a == nil || b == nil || !sameVertex(c.base.vertex[a.node], c.head.vertex[b.node])
+	return a == nil || b == nil || !sameVertex(c.base.vertex[a.node], c.head.vertex[b.node]) ||
+		!slices.EqualFunc(c.base.out[a.node], c.head.out[b.node], func(x, y edge) bool {
+			return x.to == y.to && x.typ == y.typ
+		})
 }
 
 // declaration returns the tokens of a signature, from the source if the stored one is clipped.

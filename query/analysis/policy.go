@@ -26,7 +26,10 @@ const (
 )
 
 // Restriction forbids new dependencies between sets of files.
-type Restriction struct{ From, To []string }
+type Restriction struct {
+	From, To     []string
+	InternalOnly bool // To does not match external imports
+}
 
 // Rule is one rule of a policy. Each kind has its own fields.
 type Rule struct {
@@ -79,11 +82,17 @@ func (e *Exception) expired(now time.Time) bool {
 }
 
 func (req *CheckRequest) validate() error {
+	const maxRules, maxRestrictions = 1000, 1000
+	if len(req.Rules) > maxRules {
+		return invalid("more than %d rules", maxRules)
+	}
 	ids := map[string]bool{}
 	for _, r := range req.Rules {
 		switch {
 		case r.ID == "" || ids[r.ID]:
 			return invalid("rule id %.100q is empty or used twice", r.ID)
+		case len(r.Forbid) > maxRestrictions:
+			return invalid("rule %.100q has more than %d restrictions", r.ID, maxRestrictions)
 		case r.Kind == 0, r.Kind == RuleDependencies && len(r.Forbid) == 0,
 			r.Kind == RuleComplexity && r.Cyclomatic+r.Cognitive+r.Lines == 0:
 			return invalid("rule %.100q forbids nothing that this server knows", r.ID)
@@ -224,6 +233,9 @@ func importName(v *graph.Vertex) string {
 func (p *evaluation) dependencies(ctx context.Context, r *Rule) (out []Violation, err error) {
 	for _, x := range r.Forbid {
 		for _, pattern := range x.From {
+			if err := p.head.session.live(ctx); err != nil {
+				return nil, err
+			}
 			if !p.head.hasFile(pattern) && !p.base.hasFile(pattern) {
 				return nil, fmt.Errorf("no file matches %q", pattern)
 			}
@@ -244,10 +256,12 @@ func (p *evaluation) dependencies(ctx context.Context, r *Rule) (out []Violation
 			known[t.name] = true
 		}
 		for _, t := range after {
+			if err := p.head.session.live(ctx); err != nil {
+				return nil, err
+			}
+			paths := p.head.pathsOf(t)
 			if known[t.name] || !slices.ContainsFunc(r.Forbid, func(x Restriction) bool {
-				// Where the two sets overlap, files may depend on each other.
-				return matchAny(x.From, path) && matchAny(x.To, t.name) &&
-					(t.external || !matchAny(x.From, t.name) || !matchAny(x.To, path))
+				return x.forbids(path, t.external, paths)
 			}) {
 				continue
 			}
@@ -260,6 +274,32 @@ func (p *evaluation) dependencies(ctx context.Context, r *Rule) (out []Violation
 		}
 	}
 	return out, nil
+}
+
+// pathsOf returns the name of a target and, for a Go package, its files.
+func (g *Graph) pathsOf(t target) []string {
+	paths := []string{t.name}
+	if t.external || g.files[t.name] != nil {
+		return paths
+	}
+	for _, f := range g.fileList {
+		if f.dir == t.name && f.lang == "go" && !f.test {
+			paths = append(paths, f.path)
+		}
+	}
+	return paths
+}
+
+// forbids reports whether a file may not depend on a target with some paths. Where From and To
+// overlap, files may depend on each other.
+func (x Restriction) forbids(file string, external bool, target []string) bool {
+	matches := func(patterns []string) bool {
+		return slices.ContainsFunc(target, func(path string) bool { return matchAny(patterns, path) })
+	}
+	if external && x.InternalOnly || !matchAny(x.From, file) || !matches(x.To) {
+		return false
+	}
+	return external || !matches(x.From) || !matchAny(x.To, file)
 }
 
 // dependencySite returns the site of an edge. Imports have none, so it looks for their name.
@@ -387,6 +427,9 @@ func (p *evaluation) cypher(ctx context.Context, r *Rule) (out []Violation, err 
 			}
 		}
 		v.Message = cmp.Or(v.Message, strings.Join(parts, ", "))
+		if err := p.head.session.charge(nodeBytes + len(v.Message) + len(v.Site.Path)); err != nil {
+			return nil, err
+		}
 		out = append(out, v)
 	}
 	return out, err

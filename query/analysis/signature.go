@@ -272,13 +272,24 @@ func (d declaration) leadingType(v *graph.Vertex) string {
 		}), " ")
 }
 
+// addsVariadic reports whether calls of one Go signature also fit another, because that only gains
+// a variadic parameter or makes its last one variadic.
+func addsVariadic(before, after string) bool {
+	at := strings.LastIndex(after, ". . . ")
+	if at < 0 {
+		return false
+	}
+	bare := strings.NewReplacer("(", "", ")", "", ",", "", " ", "").Replace
+	head, rest := bare(after[:at]), bare(after[at+len(". . . "):])
+	results, ok := strings.CutPrefix(bare(before), head)
+	return ok && strings.HasSuffix(rest, results) && !strings.Contains(results, "...")
+}
+
 func compareGo(v *graph.Vertex, a, b goShape) incompatibility {
 	switch {
 	case v.Kind == graph.Variable && (a.typ == "" || b.typ == ""): // inferred
 	case a.typ != b.typ && callables.Has(v.Kind):
-		variadic := strings.Count(b.typ, ". . .") > strings.Count(a.typ, ". . .") &&
-			strings.Count(b.typ, ",") <= strings.Count(a.typ, ",")+1
-		return incompatibility{"its signature changed", variadic}
+		return incompatibility{"its signature changed", addsVariadic(a.typ, b.typ)}
 	case a.typ != b.typ:
 		return incompatibility{reason: "its type changed"}
 	case b.pointer && !a.pointer:

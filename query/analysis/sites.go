@@ -112,7 +112,9 @@ func (f *finder) find(ctx context.Context) error {
 				f.rev.Name)
 			f.plan.unverified = true
 			f.sitesOfEdges(file)
-		case ok && strings.Contains(text, s.Name):
+		case ok && (strings.Contains(text, s.Name) || s.Lang == "go" && s.newName != "" && !s.member &&
+			f.Graph == s.graph && file.dir == s.graph.fileOf(s.Vertex).dir &&
+			strings.Contains(text, s.newName)): // an import there may have the new name
 			sum := sha256.Sum256([]byte(text))
 			f.plan.Files = append(f.plan.Files,
 				FileDigest{f.rev.Name, file.path, hex.EncodeToString(sum[:])})

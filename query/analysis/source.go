@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"context"
-	"path"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -65,12 +64,14 @@ func (g *Graph) text(ctx context.Context, n node) (string, error) {
 // language that it may refer to.
 func (g *Graph) hidesCode(f *file) (language string, hides bool) {
 	v := g.vertex[f.node]
-	if strings.EqualFold(path.Ext(f.path), ".s") {
-		return "go", true
-	}
 	switch v.Reason {
 	case "vendored", "symbolic link", "minified":
 		return "", false
+	}
+	for _, host := range []string{"go", "python", "typescript", "java", "cpp"} {
+		if f.lang == "" && graph.FamiliesCalledBy(f.path)&graph.FamilyOf(host) != 0 {
+			return host, true
+		}
 	}
 	return family(f.lang), v.Status == graph.StatusSkipped && f.lang != ""
 }

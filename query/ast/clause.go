@@ -62,7 +62,7 @@ type Unwind struct {
 // Call is CALL of a procedure.
 type Call struct {
 	Span
-	Optional  bool // a row for which it yields nothing goes on with nulls
+	Optional  bool // keep a row without results, with null outputs
 	Procedure Name // dotted
 	Implicit  bool // without parentheses: the arguments are parameters of the same names
 	Args      []Expr
@@ -85,7 +85,7 @@ type CallQuery struct {
 	Star     bool   // CALL (*) { }: every variable
 	Imports  []Name // CALL (a, b) { }
 	Body     *Statement
-	Optional bool     // a row for which the body gives none goes on with nulls
+	Optional bool     // keep a row without results, with null outputs
 	Batches  *Batches // nil without IN TRANSACTIONS
 }
 

@@ -124,5 +124,5 @@ func (c *checker) labelNames(l *ast.Labels) {
 	}
 }
 
-// dynamicLabel judges what stands in $( ).
+// dynamicLabel validates the expression in $( ).
 func (c *checker) dynamicLabel(e ast.Expr) { c.need(e, String|List, "a dynamic label or type") }

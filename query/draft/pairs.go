@@ -27,7 +27,7 @@ func (d *Draft) toNew(spec *graph.ExpandSpec) bool {
 	})
 }
 
-// madeAt returns the edges made here at a vertex that spec may ask for.
+// madeAt returns the edges created in this buffer at a vertex that spec may ask for.
 func (d *Draft) madeAt(id graph.VertexID, spec *graph.ExpandSpec) []Edge {
 	if len(spec.Only) == 1 {
 		return d.between[pair{id, spec.Only[0]}]

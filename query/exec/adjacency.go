@@ -15,7 +15,7 @@ type adjacency struct {
 	x     *run
 	op    *plan.Expand
 	spec  graph.ExpandSpec
-	bare  bool // nobody asks for the edges
+	bare  bool // the edges are not needed
 	lists map[*read.Vertex][]link
 	at    int // Reader.writes when they were read
 	held  int64

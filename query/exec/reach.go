@@ -17,7 +17,7 @@ type reachStep struct {
 	held   int64
 }
 
-// reachGroup is how many searches go on at a time, so that they share requests for edges.
+// reachGroup is how many searches run at a time, so that they share requests for edges.
 const reachGroup = 64
 
 // search is one breadth-first search.

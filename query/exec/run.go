@@ -20,7 +20,7 @@ type RunOptions struct {
 	Fork func() (src read.Source, close func())
 	// Request returns the text and the statistics that the plan was made of, for other nodes.
 	Request      func() *fragment.Request
-	Profile      *Profile     // nil if nobody asks what the steps take
+	Profile      *Profile     // nil unless the query is profiled
 	Transactions Transactions // for a query with IN TRANSACTIONS
 }
 

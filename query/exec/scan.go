@@ -163,7 +163,7 @@ func (s *scanStep) request(w row) (q *scanRequest, err error) {
 	return q, nil
 }
 
-// externalSpecs says where the external vertices are that may match. They have no repository.
+// externalSpecs returns the scans for external vertices that may match. They have no repository.
 func (s *scanStep) externalSpecs() []graph.ScanSpec {
 	switch {
 	case s.op.Repo != nil:
@@ -229,7 +229,7 @@ func (s *scanStep) indexMisses(q *scanRequest, values []any) error {
 	return s.x.noteScans(labelSpecs(s.op.Labels, 0))
 }
 
-// labelSpecs says where the stored indexes have the vertices with some labels.
+// labelSpecs returns the index scans for vertices with some labels.
 func labelSpecs(l *plan.Labels, repo graph.RepoID) []graph.ScanSpec {
 	spec := graph.ScanSpec{Index: graph.IndexKind, Repo: repo}
 	if l == nil || l.Find.All {

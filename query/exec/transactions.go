@@ -97,7 +97,7 @@ func (s *transactionsStep) failed(err error) error {
 	return fmt.Errorf("%w%s", err, note)
 }
 
-// commit runs one transaction and returns the rows that go on.
+// commit runs one transaction and returns its output rows.
 func (s *transactionsStep) commit(rows []row) ([]row, error) {
 	status := map[string]any{"started": !s.broken, "committed": false, "transactionId": nil,
 		"errorMessage": nil}
@@ -128,7 +128,7 @@ func (s *transactionsStep) commit(rows []row) ([]row, error) {
 func refused(err error) bool {
 	var mistake *value.Error
 	return errors.As(err, &mistake) || slices.Contains([]graph.ErrorKind{graph.KindInvalid,
-		graph.KindConflict, graph.KindNotFound, graph.KindLimit}, graph.KindOf(err))
+		graph.KindConflict, graph.KindNotFound, graph.KindExists, graph.KindLimit}, graph.KindOf(err))
 }
 
 // digest identifies a transaction among those of its query, also when the query is sent again.

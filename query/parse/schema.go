@@ -6,7 +6,7 @@ import "github.com/codegraphdb/codegraph/query/ast"
 // text that does not begin as one. The error is an *Error.
 func Schema(text string) (c *ast.SchemaCommand, err error) {
 	if len(text) > MaxQueryBytes || invalidUTF8(text) >= 0 {
-		return nil, nil // Query says why
+		return nil, nil // Query reports the error
 	}
 	l := lex(text)
 	p := parser{text: text, tokens: l.tokens, cur: l.tokens[0], lexErr: l.err}

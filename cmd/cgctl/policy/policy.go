@@ -241,10 +241,11 @@ func (p *parser) layers(n *yaml.Node) (out []*restriction) {
 	}
 	// The first restriction forbids nothing, but makes the server check that its patterns match files.
 	above := p.patterns(layers[0])
-	out = append(out, &restriction{From: above, To: above})
+	out = append(out, &restriction{From: above, To: above, InternalOnly: true})
 	for _, layer := range layers[1:] {
 		own := p.patterns(layer)
-		out, above = append(out, &restriction{From: own, To: above}), slices.Concat(above, own)
+		out = append(out, &restriction{From: own, To: above, InternalOnly: true})
+		above = slices.Concat(above, own)
 	}
 	return out
 }

@@ -3145,9 +3145,11 @@ func (x *PolicyRule_Cypher) GetQuery() string {
 
 // Patterns are files, directories or globs; those of to also match external imports.
 type PolicyRule_Dependencies_Restriction struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	From          []string               `protobuf:"bytes,1,rep,name=from,proto3" json:"from,omitempty"`
-	To            []string               `protobuf:"bytes,2,rep,name=to,proto3" json:"to,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	From  []string               `protobuf:"bytes,1,rep,name=from,proto3" json:"from,omitempty"`
+	To    []string               `protobuf:"bytes,2,rep,name=to,proto3" json:"to,omitempty"`
+	// The patterns of to do not match external imports.
+	InternalOnly  bool `protobuf:"varint,3,opt,name=internal_only,json=internalOnly,proto3" json:"internal_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3194,6 +3196,13 @@ func (x *PolicyRule_Dependencies_Restriction) GetTo() []string {
 		return x.To
 	}
 	return nil
+}
+
+func (x *PolicyRule_Dependencies_Restriction) GetInternalOnly() bool {
+	if x != nil {
+		return x.InternalOnly
+	}
+	return false
 }
 
 var File_codegraph_query_v1_analysis_proto protoreflect.FileDescriptor
@@ -3325,7 +3334,7 @@ const file_codegraph_query_v1_analysis_proto_rawDesc = "" +
 	"\vChangedFile\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
 	"\x05facts\x18\x02 \x01(\fR\x05facts\x12\x16\n" +
-	"\x06source\x18\x03 \x01(\fR\x06source\"\x8c\a\n" +
+	"\x06source\x18\x03 \x01(\fR\x06source\"\xb1\a\n" +
 	"\n" +
 	"PolicyRule\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
@@ -3337,12 +3346,13 @@ const file_codegraph_query_v1_analysis_proto_rawDesc = "" +
 	"\n" +
 	"complexity\x18\a \x01(\v2).codegraph.query.v1.PolicyRule.ComplexityH\x00R\n" +
 	"complexity\x12?\n" +
-	"\x06cypher\x18\b \x01(\v2%.codegraph.query.v1.PolicyRule.CypherH\x00R\x06cypher\x1a\x92\x01\n" +
+	"\x06cypher\x18\b \x01(\v2%.codegraph.query.v1.PolicyRule.CypherH\x00R\x06cypher\x1a\xb7\x01\n" +
 	"\fDependencies\x12O\n" +
-	"\x06forbid\x18\x01 \x03(\v27.codegraph.query.v1.PolicyRule.Dependencies.RestrictionR\x06forbid\x1a1\n" +
+	"\x06forbid\x18\x01 \x03(\v27.codegraph.query.v1.PolicyRule.Dependencies.RestrictionR\x06forbid\x1aV\n" +
 	"\vRestriction\x12\x12\n" +
 	"\x04from\x18\x01 \x03(\tR\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x03(\tR\x02to\x1aC\n" +
+	"\x02to\x18\x02 \x03(\tR\x02to\x12#\n" +
+	"\rinternal_only\x18\x03 \x01(\bR\finternalOnly\x1aC\n" +
 	"\vNoNewCycles\x124\n" +
 	"\x05level\x18\x01 \x01(\x0e2\x1e.codegraph.query.v1.CycleLevelR\x05level\x1a4\n" +
 	"\x11NoBreakingChanges\x12\x1f\n" +

@@ -2275,7 +2275,8 @@ type ExecuteRequest struct {
 	// Of the last rows of a stream that broke off: the answer goes on behind them, in the same
 	// snapshot, on any node. The rest of the request must be the same.
 	ResumeToken []byte `protobuf:"bytes,4,opt,name=resume_token,json=resumeToken,proto3" json:"resume_token,omitempty"`
-	// Refuse a statement that changes anything. Nodes of the first release ignore this field.
+	// Refuse a statement that changes anything. Nodes of the first release ignore this field: the Go
+	// client keeps them from writing, but not from running KILL QUERY.
 	ReadOnly      bool `protobuf:"varint,6,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
