@@ -39,6 +39,8 @@ while read -r file; do
 	esac
 done <<<"$added"
 
+# A shared cache has the paths of other checkouts, and generated files there may be gone.
+export GOLANGCI_LINT_CACHE=$PWD/bin/tools/golangci-cache
 patch=$(mktemp)
 trap 'rm -f "$patch"' EXIT
 status=0
