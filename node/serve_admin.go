@@ -105,6 +105,7 @@ func (s *adminServer) askOne(ctx context.Context, node string, req *peerv1.Repli
 // ListNodes implements AdminService.
 func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest) (
 	*adminv1.ListNodesResponse, error) {
+	s.node.refreshMeta(ctx)
 	answers := s.ask(ctx, false)
 	voters, _ := s.node.meta.members()
 	leader := s.node.meta.leader()
@@ -130,6 +131,7 @@ func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest
 // ListShards implements AdminService.
 func (s *adminServer) ListShards(ctx context.Context, req *adminv1.ListShardsRequest) (
 	*adminv1.ListShardsResponse, error) {
+	s.node.refreshMeta(ctx)
 	answers := s.ask(ctx, req.GetDigests())
 	resp := &adminv1.ListShardsResponse{}
 	for _, d := range s.node.meta.state.Snapshot().Map().Shards {
@@ -175,11 +177,7 @@ func addReplica(info *adminv1.ShardInfo, rep cluster.Replica, a nodeAnswer) *adm
 // meta group has no leader, what this node knows.
 func (s *adminServer) ListRepositories(ctx context.Context, req *adminv1.ListRepositoriesRequest) (
 	*adminv1.ListRepositoriesResponse, error) {
-	fresh, cancel := context.WithTimeout(ctx, time.Second)
-	if err := s.node.waitReadIndex(fresh); err != nil {
-		s.node.logger.Debug("listing repositories as this node knows them", "err", err)
-	}
-	cancel()
+	s.node.refreshMeta(ctx)
 	snap := s.node.meta.state.Snapshot()
 	repos := snap.Repositories()
 	if name := req.GetName(); name != "" {

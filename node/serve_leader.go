@@ -18,6 +18,7 @@ const moveWithin = 15 * time.Second
 // TransferLeader implements AdminService.
 func (s *adminServer) TransferLeader(ctx context.Context, req *adminv1.TransferLeaderRequest) (
 	*adminv1.TransferLeaderResponse, error) {
+	s.node.refreshMeta(ctx)
 	ids := req.GetShardIds()
 	if req.GetAllShards() {
 		ids = nil

@@ -17,6 +17,7 @@ const verifyAtOnce = 4
 // VerifyShards implements AdminService.
 func (s *adminServer) VerifyShards(ctx context.Context, req *adminv1.VerifyShardsRequest) (
 	*adminv1.VerifyShardsResponse, error) {
+	s.node.refreshMeta(ctx)
 	table := s.node.meta.state.Snapshot().Map()
 	ids := req.GetShardIds()
 	if req.GetAllShards() {

@@ -55,6 +55,33 @@ func (n *Node) waitReadIndex(ctx context.Context) error {
 	return err
 }
 
+// refreshMeta is waitReadIndex for administrative calls, which must also work on a damaged cluster:
+// if there is no meta leader, or this node cannot catch up in time, they use the local state.
+func (n *Node) refreshMeta(ctx context.Context) {
+	limit := leaderWithin
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for n.current.Load() { // a meta replica that is being replaced knows no members for a moment
+		if voters, _ := n.meta.members(); len(voters) > 0 || !sleep(ctx, retryPause) {
+			break
+		}
+	}
+	soon, cancelSoon := context.WithTimeout(ctx, confirmWithin)
+	defer cancelSoon()
+	index, _, err := n.readIndex(soon)
+	if err == nil {
+		_, err = n.meta.state.Wait(ctx, func(s *cluster.Snapshot) bool {
+			return s.AppliedIndex() >= index
+		})
+	}
+	if err != nil {
+		n.logger.Debug("answering from this node's copy of the cluster state", "err", err)
+	}
+}
+
 // askMeta asks the leader of the meta group, which has to confirm that it leads.
 func (n *Node) askMeta(ctx context.Context, op string,
 	ask func(ctx context.Context, node string) error) error {
