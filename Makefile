@@ -198,10 +198,10 @@ bench-etcd: build ## compare writes and strong reads with etcd
 	@go run ./bench etcd
 
 .PHONY: bench-query
-bench-query: build ## compare call graph queries with PostgreSQL and Kuzu: REPO=dir NODES=6 SHARDS=9 MEMORY=4GiB AUTH=1
-	@INPUTS='$(INPUTS)' scripts/peers.sh kuzu postgres >&2
+bench-query: build ## compare call graph queries with PostgreSQL, Kuzu and Neo4j: ONLY=analytical REPO=dir NODES=6 SHARDS=9 MEMORY=4GiB AUTH=1
+	@INPUTS='$(INPUTS)' scripts/peers.sh kuzu neo4j $(if $(filter analytical,$(ONLY)),,postgres) >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(MEMORY),-memory '$(MEMORY)') \
+	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' -only '$(ONLY)' $(if $(MEMORY),-memory '$(MEMORY)') \
 		$(if $(AUTH),-auth) $(if $(SHARDS),-shards '$(SHARDS)') $(or $(filter-out .,$(REPO)),'$(INPUTS)/kubernetes')
 
 .PHONY: tck-kit

@@ -29,7 +29,7 @@ func queryCommand(ctx context.Context, args []string) (missed int, err error) {
 	flags.StringVar(&b.Dir, "dir", "", "directory that keeps the exported graph for further runs")
 	flags.StringVar(&b.Peers, "peers", ".inputs/peers", "directory of scripts/peers.sh")
 	flags.Float64Var(&b.Seconds, "seconds", 3, "of a measurement, at least")
-	flags.StringVar(&b.Only, "only", "", "this question only; no bar holds then")
+	flags.StringVar(&b.Only, "only", "", "one question, without targets; or analytical")
 	flags.BoolVar(&b.Alone, "alone", false, "without the other databases; no bar holds then")
 	_ = flags.Parse(args) // ExitOnError
 	if *addresses != "" {

@@ -4,16 +4,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-for program in java mvn; do
-	if ! command -v "$program" >/dev/null; then
-		echo "eval-cypher: $program is not installed (Debian: apt-get install maven default-jdk)" >&2
-		exit 1
-	fi
-done
+scripts/peers.sh neo4j
 pom=internal/evalcypher/testdata/pom.xml
 # Recorded answers belong to one version of Neo4j and of the runner.
 dir=${INPUTS:-.inputs}/neo4j/$(cat "$pom" internal/evalcypher/testdata/Runner.java | cksum | cut -d' ' -f1)
 mkdir -p "$dir"
 dir=$(cd "$dir" && pwd)
-[[ -s $dir/classpath ]] || mvn -q -B -f "$pom" dependency:build-classpath "-Dmdep.outputFile=$dir/classpath"
+cp "${INPUTS:-.inputs}/peers/neo4j/classpath" "$dir/classpath"
 exec go run ./internal/evalcypher -dir "$dir" "$@"

@@ -3,6 +3,7 @@
 # Installs what benchmarks compare with, and does nothing where it is there:
 #   codegraph  the code graph of `make bench-ingest`, into ${INPUTS:-.inputs}/peers (npm)
 #   kuzu       a graph database of `make bench-query`, into the same place (npm)
+#   neo4j      Neo4j of `make bench-query` and `make eval-cypher`; its class path goes there (Maven)
 #   postgres   PostgreSQL 15 of `make bench-query`, Debian's package
 # Without NAME: codegraph.
 set -euo pipefail
@@ -29,6 +30,20 @@ from_npm() {
 	npm install --prefix "$dir" --no-save --no-audit --no-fund --loglevel=error "$2@$3"
 }
 
+neo4j() {
+	local dir=${INPUTS:-.inputs}/peers/neo4j pom=internal/evalcypher/testdata/pom.xml program
+	for program in java mvn; do
+		command -v "$program" >/dev/null ||
+			fail "$program is not installed (Debian: apt-get install maven default-jdk)"
+	done
+	if [[ -s $dir/classpath ]] && cmp -s "$pom" "$dir/pom.xml"; then
+		return
+	fi
+	mkdir -p "$dir"
+	mvn -q -B -f "$pom" dependency:build-classpath "-Dmdep.outputFile=$(cd "$dir" && pwd)/classpath"
+	cp "$pom" "$dir/pom.xml"
+}
+
 postgres() {
 	[[ -x /usr/lib/postgresql/$POSTGRES/bin/postgres ]] && return
 	[[ $EUID -eq 0 ]] || fail "PostgreSQL is not installed (apt-get install postgresql-$POSTGRES)"
@@ -43,7 +58,8 @@ for name in "${names[@]}"; do
 	case $name in
 	codegraph) from_npm codegraph @colbymchenry/codegraph "$CODEGRAPH" ;;
 	kuzu) from_npm kuzu kuzu "$KUZU" ;;
+	neo4j) neo4j ;;
 	postgres) postgres ;;
-	*) fail "there is no peer called $name: write codegraph, kuzu or postgres" ;;
+	*) fail "there is no peer called $name: write codegraph, kuzu, neo4j or postgres" ;;
 	esac
 done

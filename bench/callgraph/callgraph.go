@@ -24,7 +24,7 @@ type Bench struct {
 	Peers     string  // directory of scripts/peers.sh
 	Dir       string  // keeps the exported graph for further runs on the same; empty: nothing does
 	Seconds   float64 // of a measurement, at least
-	Only      string  // one question; empty: all
+	Only      string  // one question, or "analytical"; empty: all
 	Alone     bool    // without the peers, for a quick look: nothing is compared, no bar holds
 }
 
@@ -55,6 +55,15 @@ type cell struct {
 
 // Run measures everything and returns how many bars were missed.
 func (b *Bench) Run(ctx context.Context) (missed int, err error) {
+	var analytical *analyticalReport
+	if b.Only == onlyAnalytical || b.Only == "" && !b.large() {
+		if analytical, err = b.analytical(ctx); err != nil {
+			return 0, err
+		}
+		if b.Only == onlyAnalytical {
+			return analytical.print(b.Out, len(b.Addresses))
+		}
+	}
 	dir := b.Dir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "codegraph-bench-*"); err != nil {
@@ -94,7 +103,7 @@ func (b *Bench) Run(ctx context.Context) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	return b.report(g, cells)
+	return b.report(g, cells, analytical)
 }
 
 // rounds is into how many parts a measurement is cut. All cells take turns, so that what else the
@@ -242,7 +251,7 @@ func (b *Bench) compare(question string, all []*database) error {
 }
 
 // report prints the table and, as the last line, everything as JSON.
-func (b *Bench) report(g extent, cells []cell) (int, error) {
+func (b *Bench) report(g extent, cells []cell, analytical *analyticalReport) (int, error) {
 	fmt.Fprintf(b.Out, "%d vertices, %d calls between them, %d nodes\n", g.vertices, g.calls,
 		len(b.Addresses))
 	fmt.Fprintf(b.Out, "%-19s %7s %-11s %8s %8s %8s %9s %9s\n", "question", "clients", "system",
@@ -259,8 +268,12 @@ func (b *Bench) report(g extent, cells []cell) (int, error) {
 	default:
 		missed = judge(cells)
 	}
+	if analytical != nil {
+		fmt.Fprint(b.Out, "\n", analytical.table())
+		missed = append(missed, analytical.missed...)
+	}
 	line, err := json.Marshal(map[string]any{"vertices": g.vertices, "calls": g.calls,
-		"nodes": len(b.Addresses), "cells": cells, "missed": missed})
+		"nodes": len(b.Addresses), "cells": cells, "analytical": analytical, "missed": missed})
 	if err != nil {
 		return 0, err
 	}

@@ -6,6 +6,9 @@
 // suits them best: by numbers instead of symbol keys, with all indexes, prepared statements and no
 // synchronous writes. Kùzu has no server, so it pays for no connection.
 //
+// The analytical queries (analytical*.go) compare the nodes with Neo4j and Kùzu instead. They read
+// the whole graph, have one client, and are the same Cypher text on all three.
+//
 // Invariants:
 //
 //	Q1  Before anything is measured all databases have answered everything, and alike.

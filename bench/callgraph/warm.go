@@ -24,6 +24,21 @@ func (b *Bench) warm(ctx context.Context, addr, dir string, questions []string) 
 		return err
 	}
 	defer func() { err = errors.Join(err, a.client.Close()) }()
+	if err := b.awaitNode(ctx, a, addr); err != nil {
+		return err
+	}
+	for _, q := range questions {
+		for i := 0; q != drive.Empty && q != drive.Strong && i < a.in.Len(q); i++ {
+			if _, err := a.ask(ctx, 0, q, i); err != nil {
+				return fmt.Errorf("%s, %s, input %d: %w", addr, q, i, err)
+			}
+		}
+	}
+	return nil
+}
+
+// awaitNode waits until the node that a is connected to has the topology in memory.
+func (b *Bench) awaitNode(ctx context.Context, a *asker, addr string) error {
 	for began := time.Now(); !b.apart(); time.Sleep(time.Second) {
 		res, err := a.client.QueryAll(ctx, a.request(drive.Callers, 0))
 		if err != nil {
@@ -34,13 +49,6 @@ func (b *Bench) warm(ctx context.Context, addr, dir string, questions []string) 
 		}
 		if time.Since(began) > topologyWithin {
 			return fmt.Errorf("%s has no topology in memory; remedy: raise MEMORY", addr)
-		}
-	}
-	for _, q := range questions {
-		for i := 0; q != drive.Empty && q != drive.Strong && i < a.in.Len(q); i++ {
-			if _, err := a.ask(ctx, 0, q, i); err != nil {
-				return fmt.Errorf("%s, %s, input %d: %w", addr, q, i, err)
-			}
 		}
 	}
 	return nil
