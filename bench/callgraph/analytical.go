@@ -122,9 +122,12 @@ func (b *Bench) compareAll(ctx context.Context, statements []statement, systems 
 		for i, sys := range systems {
 			t := &c.Timings[i]
 			t.System = sys.name
-			for t.Error == "" && len(t.samples) < warmUpRuns && t.seconds() < b.Seconds {
+			for run := 0; run <= warmUpRuns && t.Error == "" && t.seconds() < b.Seconds; run++ {
 				if err := errors.Join(c.run(sys, t), ctx.Err()); err != nil {
 					return nil, err
+				}
+				if run == 0 { // planning must not use up the time meant for the JIT compiler
+					t.samples = nil
 				}
 			}
 			_, _ = fmt.Fprintf(b.Log, "bench: %s, %s: %d warm-up runs in %.1f s %s\n", s.name, sys.name,
