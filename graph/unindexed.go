@@ -2,7 +2,6 @@ package graph
 
 import (
 	"bytes"
-
 	"strings"
 )
 
@@ -41,6 +40,10 @@ func (s *ScanSpec) MayFind(row byte, value []byte) bool {
 	switch row {
 	case RowMade:
 		return bytes.Contains(value, []byte(s.Value))
+	case RowOverlay:
+		d := from(value)
+		d.Byte()
+		return d.Uint() > 0 // the number of labels
 	case RowHalf:
 		d := from(value)
 		d.Byte()

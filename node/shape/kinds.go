@@ -9,8 +9,8 @@ import (
 	"github.com/codegraphdb/codegraph/shard/topology"
 )
 
-// scanKinds scans the kind index by the topology's column of kinds, with the vertices that it
-// remembers.
+// scanKinds scans the kind index, or all external vertices, by the topology's column of kinds, with
+// the vertices that it remembers.
 func (s *Source) scanKinds(ctx context.Context, v *topology.View, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
 	shards := v.Shards()
@@ -19,7 +19,7 @@ func (s *Source) scanKinds(ctx context.Context, v *topology.View, spec *graph.Sc
 		if at < 0 {
 			return false, nil
 		}
-		found, odd, ok := v.OfKinds(at, spec.Kinds)
+		found, odd, ok := v.OfKinds(at, spec)
 		if !ok {
 			return false, nil
 		}
@@ -29,11 +29,7 @@ func (s *Source) scanKinds(ctx context.Context, v *topology.View, spec *graph.Sc
 		}
 		for i := range list {
 			if x := &list[i]; spec.Finds(x) {
-				kinds := x.KindSet()
-				if spec.Kinds != 0 {
-					kinds &= spec.Kinds
-				}
-				found = append(found, topology.KindedOf(odd[i], kinds.List()[0]))
+				found = append(found, topology.KindedOf(odd[i], kindInOrder(x, spec)))
 			}
 		}
 		topology.SortKinded(found)
@@ -46,6 +42,18 @@ func (s *Source) scanKinds(ctx context.Context, v *topology.View, spec *graph.Sc
 		return err
 	}
 	return s.Source.Scan(ctx, spec, yield)
+}
+
+// kindInOrder returns the kind that determines where a scan returns a vertex.
+func kindInOrder(v *graph.Vertex, spec *graph.ScanSpec) graph.VertexKind {
+	if spec.Index == graph.IndexExternal {
+		return graph.KindNone
+	}
+	kinds := v.KindSet()
+	if spec.Kinds != 0 {
+		kinds &= spec.Kinds
+	}
+	return kinds.List()[0]
 }
 
 func (s *Source) passKinds(ctx context.Context, v *topology.View, spec *graph.ScanSpec,

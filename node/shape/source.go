@@ -190,8 +190,8 @@ func pick(ids []graph.VertexID, positions []int) []graph.VertexID {
 // Scan implements query.Source.
 func (s *Source) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
-	if spec.Index == graph.IndexKind && !spec.Doc && spec.Cursor == nil && spec.Limit == 0 &&
-		s.open() != nil {
+	byKind := spec.Index == graph.IndexKind || spec.Index == graph.IndexExternal && spec.Value == ""
+	if byKind && !spec.Doc && spec.Cursor == nil && spec.Limit == 0 && s.open() != nil {
 		return s.scanKinds(ctx, s.open(), spec, yield)
 	}
 	var v *topology.View

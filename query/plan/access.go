@@ -190,7 +190,6 @@ func (v *patVertex) equalAccess(key string, by Expr, many bool) (access, bool) {
 	}
 	scan := &IndexScan{To: v.slot, Index: graph.IndexName, By: by, Many: many, Labels: v.labels}
 	switch {
-
 	case key == "name":
 		return access{op: scan, cost: costName}, true
 	case v.labels.free():

@@ -83,12 +83,12 @@ func (x *builder) keep(old *block, place uint32) {
 // put takes in what the rows say of a vertex. The topology is locked.
 func (x *builder) put(place uint32, e *entry) {
 	v := &e.vertex
+	x.b.kind[place] = v.Kind
 	if len(v.Labels) > 0 || len(v.Properties) > 0 || len(v.Name) > maxName {
 		x.mark(place)
 		x.end(place)
 		return
 	}
-	x.b.kind[place] = v.Kind
 	x.names.WriteByte(0)
 	x.names.WriteString(strings.ToLower(v.Name))
 	from := len(x.b.to)

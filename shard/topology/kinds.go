@@ -33,10 +33,11 @@ func compareKinded(a, b Kinded) int {
 	return bytes.Compare(a.ID[:], b.ID[:])
 }
 
-// OfKinds finds, unsorted, the vertices that a scan of the kind index would in one of Shards. Of
-// those in odd only the rows can tell. False: the index is to be scanned.
-func (v *View) OfKinds(shard int, kinds graph.KindSet) (found []Kinded, odd []graph.VertexID,
+// OfKinds finds, unsorted, the vertices that a scan of the kind index, or of all external vertices,
+// would in one of Shards. Of those in odd only the rows can tell. False: scan the rows instead.
+func (v *View) OfKinds(shard int, spec *graph.ScanSpec) (found []Kinded, odd []graph.VertexID,
 	ok bool) {
+	external := spec.Index == graph.IndexExternal
 	p := v.parts[shard]
 	v.t.mu.RLock()
 	own := p.own
@@ -46,7 +47,11 @@ func (v *View) OfKinds(shard int, kinds graph.KindSet) (found []Kinded, odd []gr
 			odd = v.odd(odd, c.number)
 		}
 		for place, kind := range &c.block.kind {
-			if !indexed(kind, kinds) || c.block.apart(uint32(place)) {
+			wanted := indexed(kind, spec.Kinds)
+			if external { // they come in the order of their ids
+				wanted, kind = kind.External(), graph.KindNone
+			}
+			if !wanted || c.block.apart(uint32(place)) {
 				continue
 			}
 			if len(v.touched) > 0 {

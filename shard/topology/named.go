@@ -41,7 +41,7 @@ func SortNamed(list []Named) {
 func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.VertexID, ok bool) {
 	text := spec.Value
 	if spec.Index == graph.IndexUser {
-		return v.searchMarked()
+		return v.searchMarked(text == "")
 	}
 	if text == "" || len(text) > maxName || strings.IndexByte(text, 0) >= 0 {
 		return nil, nil, false
@@ -82,7 +82,7 @@ func (v *View) Search(spec *graph.ScanSpec) (found [][]Named, odd []graph.Vertex
 }
 
 // searchMarked is Search for what Cypher has changed: only marked and touched vertices can be.
-func (v *View) searchMarked() (found [][]Named, odd []graph.VertexID, ok bool) {
+func (v *View) searchMarked(external bool) (found [][]Named, odd []graph.VertexID, ok bool) {
 	var list []candidate
 	for _, p := range v.parts {
 		v.t.mu.RLock()
@@ -90,8 +90,16 @@ func (v *View) searchMarked() (found [][]Named, odd []graph.VertexID, ok bool) {
 		v.t.mu.RUnlock()
 		list = v.candidates(list[:0], own, "")
 		for _, c := range list {
-			if c.marked != 0 && len(odd) <= maxOdd {
-				odd = v.odd(odd, c.number)
+			if c.marked == 0 || len(odd) > maxOdd {
+				continue
+			}
+			for place, kind := range &c.block.kind {
+				if external && !kind.External() || !c.block.apart(uint32(place)) {
+					continue
+				}
+				if _, touched := v.touched[c.number*blockSize+uint32(place)]; !touched {
+					odd = append(odd, v.ids[c.number][place])
+				}
 			}
 		}
 	}
