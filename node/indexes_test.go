@@ -58,7 +58,7 @@ func testBulkMerge(n *testNode) {
 	const rows = 600
 	for i, pattern := range []string{"(n:Bulk {id: i})", "(n:BulkIndexed {id: i, half: i / 2})",
 		"(n:BulkNamed {name: 'n' + i})", "(n:File {path: 'bulk/' + i})",
-		"(n:Function {name: 'bulk' + i})"} {
+		"(n:Function {name: 'bulk' + i})", "(n:Setting {key: 'k' + i})"} {
 		for _, last := range []int{rows / 2, rows} {
 			text := "UNWIND range(1, %d) + [1] AS i MERGE %s RETURN count(DISTINCT n)"
 			if i == 0 && last == rows { // rows that come one by one
