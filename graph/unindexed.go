@@ -26,7 +26,7 @@ func (k VertexKind) External() bool { return k == ExternalSymbol || k == Unresol
 // findsDerived is Finds for the derived indexes.
 func (s *ScanSpec) findsDerived(v *Vertex) bool {
 	if s.Index == IndexExternal {
-		return v.Kind.External() && (s.Value == "" || s.Matches(v.Name))
+		return v.Kind.External() && !IsExportKey(v.Key) && (s.Value == "" || s.Matches(v.Name))
 	}
 	if s.Value == "" {
 		return v.Kind.External() && len(v.Labels) > 0

@@ -31,10 +31,10 @@ func TestAcrossRepositories(t *testing.T) {
 			parts := splitArchive(string(data))
 			env := ingestRepositories(t, parts)
 			for line := range strings.Lines(strings.TrimSpace(parts["want"])) {
-				question, want, _ := strings.Cut(line, ":")
+				question, want, _ := strings.Cut(strings.TrimSpace(line)+" ", ": ")
 				got, err := ask(t, env, strings.Fields(question))
 				if err != nil || !slices.Equal(got, strings.Fields(want)) {
-					t.Errorf("%s: got %v (%v), want%s", question, got, err, want)
+					t.Errorf("%s: got %v (%v), want %s", question, got, err, want)
 				}
 			}
 		})
@@ -179,3 +179,17 @@ type noRows struct{}
 
 func (noRows) Header([]string) error  { return nil }
 func (noRows) Rows(query.Batch) error { return nil }
+
+// TestTooManyReexports checks that an answer is incomplete if not all names were followed.
+func TestTooManyReexports(t *testing.T) {
+	var text strings.Builder
+	for i := range 5000 {
+		fmt.Fprintf(&text, "from .impl import f as f%d\n", i)
+	}
+	env := ingestRepositories(t, map[string]string{"lib/p/__init__.py": text.String(),
+		"lib/p/impl.py": "def f(): pass\n", "app/m.py": ""})
+	got, err := ask(t, env, []string{"gaps", "impl.f"})
+	if err != nil || !slices.Equal(got, []string{"limit"}) {
+		t.Errorf("got %v (%v), want a limit", got, err)
+	}
+}

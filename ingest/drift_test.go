@@ -55,7 +55,8 @@ func TestDrift(t *testing.T) {
 // what others may ask of a file, as far as it is in this build.
 func driftTrees() []string {
 	return append([]string{"go", "python*", "typescript*", "javascript", "java*", "c*",
-		"applications/python-layouts", "applications/frameworks", "applications/external-tables"},
+		"applications/python-layouts", "applications/frameworks", "applications/external-tables",
+		"across/*_reexports"},
 		tableTrees()...)
 }
 

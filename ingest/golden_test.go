@@ -143,6 +143,11 @@ func transcript(facts map[string]*graph.OwnerFacts) string {
 		for _, v := range f.Vertices {
 			keys[v.ID] = v.Key
 		}
+		for _, e := range f.Edges {
+			if graph.IsExportKey(e.DstKey) {
+				keys[e.Dst] = e.DstKey
+			}
+		}
 	}
 	var b strings.Builder
 	for _, p := range slices.Sorted(maps.Keys(facts)) {

@@ -241,8 +241,15 @@ func checkTargets(t *testing.T, facts map[string]*graph.OwnerFacts) {
 		}
 	}
 	for p, f := range facts {
+		exports := map[graph.VertexID]bool{} // these exist only as targets of each other
 		for _, e := range f.Edges {
-			if !have[e.Src] || !e.DstForeign && !have[e.Dst] {
+			exports[e.Dst] = graph.IsExportKey(e.DstKey)
+		}
+		for _, e := range f.Edges {
+			if exports[e.Src] != exports[e.Dst] {
+				t.Errorf("%s: %s -> %s joins an export name to another vertex", p, e.Type, e.DstKey)
+			}
+			if !have[e.Src] && !exports[e.Src] || !e.DstForeign && !have[e.Dst] {
 				t.Errorf("%s: %s -> %s has an end that nobody defines", p, e.Type, e.DstKey)
 			}
 			if e.Type == graph.Calls && (e.Confidence == 0 || e.Resolution == graph.ResolutionNone) {

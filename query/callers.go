@@ -159,6 +159,9 @@ func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	}
 	c.gap(GapUnresolved, n, false, "%d calls named %q are not resolved%s", n, v.Props.Name,
 		exampleSites(first))
+	if err == nil {
+		err = c.renamedCallers(ctx, v.Props)
+	}
 	if err != nil {
 		return err
 	}

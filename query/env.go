@@ -154,6 +154,9 @@ type call struct {
 	gaps   []Gap
 	cancel context.CancelFunc // ends the deadline and closes the reader
 	flows  *flows             // made on first use
+	// public caches the public names of definitions; exportsCut is set if some were left out.
+	public     map[graph.VertexID]*aliasSet
+	exportsCut bool
 	// constant is set if the answer does not depend on the graph.
 	constant bool
 	// about is the symbol whose relations are asked for, if any.

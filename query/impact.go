@@ -225,6 +225,10 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 	if err := w.r.Fetch(ctx, vs, false); err != nil {
 		return err
 	}
+	defs := make([]*graph.Vertex, len(vs))
+	for i, v := range vs {
+		defs[i] = v.Props
+	}
 	n, err := w.unresolvedNamed(ctx, vs)
 	atLeast := ""
 	if more {
@@ -232,5 +236,8 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 	}
 	w.gap(GapUnresolved, n, false, "%s%d calls named like affected symbols are not resolved",
 		atLeast, n)
-	return err
+	if err != nil {
+		return err
+	}
+	return w.renamedCallers(ctx, defs...)
 }

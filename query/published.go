@@ -13,21 +13,27 @@ import (
 // alias is an external symbol under which other repositories refer to a definition.
 type alias struct{ of, as *read.Vertex }
 
+// aliasSet is how other repositories may refer to a definition.
+type aliasSet struct {
+	ids     []graph.VertexID // other than its own
+	renamed []string         // the other names that re-exports give it
+}
+
 // published returns the aliases of vs, whose properties are fetched. An importer knows a package
 // and a name but not the defining file, so its key differs from that of the definition. Joining
 // them here holds in any order of ingest and follows a definition that moves.
 func (c *call) published(ctx context.Context, vs []*read.Vertex) ([]alias, error) {
+	defs := make([]*graph.Vertex, len(vs))
+	for i, v := range vs {
+		defs[i] = v.Props
+	}
+	if err := c.findPublicNames(ctx, defs); err != nil {
+		return nil, err
+	}
 	var out []alias
 	var names []*read.Vertex
 	for _, v := range vs {
-		ids := publicIDs(v.Props)
-		if len(ids) > 0 && len(vs) <= maxReexported && len(c.env.Snapshot.Revisions) > 1 {
-			var err error
-			if ids, err = c.reexports(ctx, v.Props, ids); err != nil {
-				return nil, err
-			}
-		}
-		for _, id := range ids {
+		for _, id := range c.publicIDs(v.ID) {
 			names = append(names, c.r.Vertex(id))
 			out = append(out, alias{v, c.r.Vertex(id)})
 		}
@@ -40,17 +46,87 @@ func (c *call) published(ctx context.Context, vs []*read.Vertex) ([]alias, error
 	}), nil
 }
 
-// maxReexported is the most definitions of one step for which reexports is asked.
-const maxReexported = 64
+// publicIDs returns the ids that findPublicNames found for a definition.
+func (c *call) publicIDs(id graph.VertexID) []graph.VertexID {
+	if p := c.public[id]; p != nil {
+		return p.ids
+	}
+	return nil
+}
 
-// reexports adds to ids the names that v has if a module that imports its module exports it again.
-// A module that defines the name itself does not.
-func (c *call) reexports(ctx context.Context, v *graph.Vertex, ids []graph.VertexID) (
-	[]graph.VertexID, error) {
+// findPublicNames adds definitions to c.public.
+func (c *call) findPublicNames(ctx context.Context, defs []*graph.Vertex) error {
+	if c.public == nil {
+		c.public = map[graph.VertexID]*aliasSet{}
+	}
+	several := len(c.env.Snapshot.Revisions) > 1
+	searches := map[*graph.Vertex]*exportSearch{}
+	var chains []exportChain
+	for _, v := range defs {
+		if v == nil || v.Path == "" || c.public[v.ID] != nil {
+			continue
+		}
+		searches[v] = &exportSearch{seen: map[string]bool{}}
+		first := conventionalNames(v.Symbol(), searches[v])
+		if repositoryPrivate(v) { // only a recorded alias exports it
+			first = first[:min(len(first), 1)]
+		}
+		chains = append(chains, first...)
+		if several && len(first) > 0 && len(defs) <= maxImporterLookups && !repositoryPrivate(v) {
+			more, err := c.namesInImporters(ctx, v, searches[v])
+			if err != nil {
+				return err
+			}
+			chains = append(chains, more...)
+		}
+	}
+	if !several {
+		for _, ch := range c.unseen(chains) {
+			ch.search.names = append(ch.search.names, ch.name)
+		}
+	} else if err := c.followExports(ctx, chains); err != nil {
+		return err
+	}
+	var size int64
+	for v, search := range searches {
+		p := &aliasSet{}
+		var symbols []graph.Symbol
+		if s, ok := unpackaged(v.Symbol()); ok {
+			symbols = append(symbols, s)
+		}
+		for _, n := range search.names {
+			symbols = append(symbols, importedSymbols(n)...)
+			if last := n.Path[len(n.Path)-1]; last != v.Name && !slices.Contains(p.renamed, last) {
+				p.renamed = append(p.renamed, last)
+			}
+		}
+		seen := map[graph.VertexID]bool{v.ID: true}
+		for _, id := range importedIDs(symbols) {
+			if !seen[id] {
+				seen[id], p.ids = true, append(p.ids, id)
+			}
+		}
+		c.public[v.ID] = p
+		size += int64(len(p.ids) * len(v.ID))
+	}
+	return c.r.Charge(size)
+}
+
+// maxImporterLookups is the most definitions of one step for which namesInImporters is asked.
+const maxImporterLookups = 64
+
+// namesInImporters returns the names that v has if a module that imports its module exports it
+// again. A module that defines the name itself does not. This covers revisions that were ingested
+// before re-exports were recorded.
+func (c *call) namesInImporters(ctx context.Context, v *graph.Vertex, search *exportSearch) (
+	[]exportChain, error) {
 	module := v.Symbol()
 	n := slices.IndexFunc(module.Descriptors, func(d graph.Descriptor) bool {
 		return d.Kind != graph.NamespaceDesc
 	})
+	if n < 0 || module.Manager == graph.ManagerGo {
+		return nil, nil
+	}
 	inner := module.Descriptors[n:]
 	module.Descriptors = module.Descriptors[:n]
 	importers, err := c.neighbours(ctx, []*read.Vertex{c.r.Vertex(graph.IDOf(module.String()))},
@@ -69,12 +145,15 @@ func (c *call) reexports(ctx context.Context, v *graph.Vertex, ids []graph.Verte
 	if err := c.r.Fetch(ctx, moved, false); err != nil {
 		return nil, err
 	}
+	var out []exportChain
 	for i, s := range names {
-		if moved[i].Props.Path == "" {
-			ids = appendPublicIDs(ids, s, v.ID)
+		name, members := graph.ExportNameOf(s)
+		if moved[i].Props.Path == "" && inner[0].Name != "default" {
+			ch := exportChain{name: name, search: search, assumed: len(name.Path) - members + 1}
+			out = append(append(out, ch), ch.scriptSpellings()...)
 		}
 	}
-	return ids, nil
+	return out, nil
 }
 
 // moduleOf returns the module of another file of a package, given the module of one file.
@@ -108,50 +187,88 @@ func moduleOf(module graph.Symbol, file, other string) (graph.Symbol, bool) {
 	return module, true
 }
 
-// publicIDs returns the ids that importers may give a definition, other than its own.
-func publicIDs(v *graph.Vertex) []graph.VertexID {
-	if v == nil || v.Path == "" || repositoryPrivate(v) {
+// defaultCallers adds the gap for calls of a default export that may be v, because the graph does
+// not record which definition it is.
+func (c *call) defaultCallers(ctx context.Context, v *graph.Vertex) error {
+	name, members := graph.ExportNameOf(v.Symbol())
+	if name.Manager != graph.ManagerNPM || !v.Has(graph.FlagExported) || members != 1 ||
+		v.Name == "default" {
 		return nil
 	}
-	return appendPublicIDs(nil, v.Symbol(), v.ID)
+	var calls uint64
+	for _, ch := range (exportChain{name: name}).scriptSpellings() {
+		public := ch.name.Prefix(2).Child("default")
+		var aliases []*read.Vertex
+		for _, id := range importedIDs(importedSymbols(public)) {
+			aliases = append(aliases, c.r.Vertex(id))
+		}
+		if err := c.r.Fetch(ctx, aliases, false); err != nil {
+			return err
+		}
+		aliases = slices.DeleteFunc(aliases, func(a *read.Vertex) bool {
+			return a.Props.Kind != graph.ExternalSymbol
+		})
+		if len(aliases) == 0 {
+			continue
+		}
+		_, recorded, err := c.exportOrigins(ctx, public, 1)
+		if err == nil && !recorded {
+			var n uint64
+			n, err = c.countCalls(ctx, aliases, graph.ExpandSpec{In: true,
+				Types: graph.NewEdgeSet(graph.Calls, graph.Instantiates)})
+			calls += n
+		}
+		if err != nil {
+			return err
+		}
+	}
+	c.gap(GapUnresolved, calls, false, "%d calls of a default export of %s are not resolved", calls,
+		name.Path[0])
+	return nil
 }
 
-func appendPublicIDs(out []graph.VertexID, defined graph.Symbol,
-	own graph.VertexID) []graph.VertexID {
-	for _, s := range publicNames(defined) {
-		// A call does not tell whether it names a function, a class or a variable.
-		last := &s.Descriptors[len(s.Descriptors)-1]
-		for _, last.Kind = range []graph.DescriptorKind{graph.MethodDesc, graph.TypeDesc,
-			graph.TermDesc} {
-			if id := graph.IDOf(s.String()); id != own && !slices.Contains(out, id) {
-				out = append(out, id)
+// renamedCallers adds the gap for unresolved calls in other repositories that are spelled like a
+// re-export of one of defs.
+func (c *call) renamedCallers(ctx context.Context, defs ...*graph.Vertex) error {
+	var names, callers []*read.Vertex
+	var of []*graph.Vertex
+	seen := map[string]bool{"default": true}
+	for _, v := range defs {
+		if v == nil || c.public[v.ID] == nil {
+			continue
+		}
+		for _, name := range c.public[v.ID].renamed {
+			if !seen[name] {
+				seen[name] = true
+				names, of = append(names, c.r.Vertex(graph.IDOf(graph.UnresolvedKey(name)))), append(of, v)
 			}
 		}
 	}
-	return out
-}
-
-// defaultCallers adds the gap for calls of a default export that may be v. The graph does not
-// record which definition of a module that is.
-func (c *call) defaultCallers(ctx context.Context, v *graph.Vertex) error {
-	if graph.FamilyOf(v.Lang) != graph.FamilyJavaScript || !v.Has(graph.FlagExported) {
+	var callees []*graph.Vertex
+	var counts []uint32
+	spec := graph.ExpandSpec{In: true, Types: graph.NewEdgeSet(graph.UnresolvedCall)}
+	err := c.r.Expand(ctx, names, spec, func(i int, edges []graph.HalfEdge) error {
+		for _, e := range edges {
+			callers, callees = append(callers, c.r.Vertex(e.Other)), append(callees, of[i])
+			counts = append(counts, max(e.Count, 1))
+		}
 		return nil
+	})
+	if err == nil {
+		err = c.r.Fetch(ctx, callers, false)
 	}
-	s := v.Symbol()
-	n := len(s.Descriptors)
-	if n < 2 || s.Descriptors[n-2].Kind != graph.NamespaceDesc || v.Name == "default" {
-		return nil
+	if err != nil {
+		return err
 	}
-	s.Descriptors[n-1].Name = "default"
-	var names []*read.Vertex
-	for _, id := range appendPublicIDs(nil, s, graph.IDOf(s.String())) {
-		names = append(names, c.r.Vertex(id))
+	var n uint64
+	for i, caller := range callers {
+		if p, v := caller.Props, callees[i]; p.Repo != v.Repo &&
+			graph.FamilyOf(p.Lang)&graph.FamilyOf(v.Lang) != 0 {
+			n += uint64(counts[i])
+		}
 	}
-	calls, err := c.countCalls(ctx, names, graph.ExpandSpec{In: true,
-		Types: graph.NewEdgeSet(graph.Calls, graph.Instantiates)})
-	c.gap(GapUnresolved, calls, false, "%d calls of a default export of %s are not resolved", calls,
-		s.Package)
-	return err
+	c.gap(GapUnresolved, n, false, "%d calls named like a re-export are not resolved", n)
+	return nil
 }
 
 // linkedTo returns the edges of some types that reach vs from other repositories without naming
@@ -201,27 +318,64 @@ func (c *call) linkTargets(ctx context.Context, hops []hop) error {
 				return err
 			}
 		}
-		if h.to.Props.Kind != graph.ExternalSymbol || h.to.Props.Symbol().Manager == graph.ManagerGo {
+		if h.to.Props.Kind != graph.ExternalSymbol {
 			continue
 		}
-		var found []*read.Vertex
-		spec := &graph.ScanSpec{Index: graph.IndexName, Value: h.to.Props.Name}
+		found, err := c.definitionsOf(ctx, h.to.Props)
+		if err != nil {
+			return err
+		}
+		if len(found) == 1 {
+			h.to, h.edge.Other, h.edge.Resolution = c.r.Vertex(found[0].ID), found[0].ID, graph.Heuristic
+		}
+	}
+	return nil
+}
+
+// definitionsOf returns the definitions that have an external symbol as an alias.
+func (c *call) definitionsOf(ctx context.Context, external *graph.Vertex) ([]*graph.Vertex, error) {
+	symbol := external.Symbol()
+	wanted, packages := []string{external.Name}, map[string]bool{}
+	if name, members := graph.ExportNameOf(symbol); members > 0 {
+		origins, recorded, err := c.exportOrigins(ctx, name, members)
+		if err != nil || !recorded && name.Manager == graph.ManagerGo {
+			return nil, err
+		}
+		for _, n := range origins {
+			wanted, packages[n.Path[0]] = append(wanted, n.Path[len(n.Path)-1]), true
+		}
+	}
+	slices.Sort(wanted)
+	var found []*graph.Vertex
+	for _, text := range slices.Compact(wanted) {
+		spec := &graph.ScanSpec{Index: graph.IndexName, Value: text}
 		err := c.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 			for _, v := range batch {
-				if slices.Contains(publicIDs(v.Props), h.to.ID) {
-					found = append(found, v)
+				s := v.Props.Symbol()
+				n, _ := graph.ExportNameOf(s)
+				if s.Manager == symbol.Manager && (len(n.Path) == 0 || packages[n.Path[0]]) {
+					found = append(found, v.Props)
 				}
 			}
 			return nil
 		})
 		if err != nil {
-			return err
-		}
-		if len(found) == 1 {
-			h.to, h.edge.Other, h.edge.Resolution = found[0], found[0].ID, graph.Heuristic
+			return nil, err
 		}
 	}
-	return nil
+	if err := c.findPublicNames(ctx, found); err != nil {
+		return nil, err
+	}
+	found = slices.DeleteFunc(found, func(v *graph.Vertex) bool {
+		return !slices.Contains(c.publicIDs(v.ID), external.ID)
+	})
+	// A variable or type alias that only renames another definition gives way to it.
+	if targets := slices.DeleteFunc(slices.Clone(found), func(v *graph.Vertex) bool {
+		return valueKinds.Has(v.Kind) || v.Kind == graph.TypeAlias
+	}); len(targets) > 0 {
+		return targets, nil
+	}
+	return found, nil
 }
 
 // reached returns the vertices that hops lead to.
@@ -229,63 +383,6 @@ func reached(hops []hop) []*read.Vertex {
 	out := make([]*read.Vertex, len(hops))
 	for i := range hops {
 		out[i] = hops[i].to
-	}
-	return out
-}
-
-// publicNames returns the symbols that importers give a definition: in its own module, and in each
-// enclosing one, which may re-export it.
-func publicNames(s graph.Symbol) []graph.Symbol {
-	n := slices.IndexFunc(s.Descriptors, func(d graph.Descriptor) bool {
-		return d.Kind != graph.NamespaceDesc
-	})
-	if n < 0 {
-		return nil
-	}
-	var modules []string
-	for _, d := range s.Descriptors[:n] {
-		modules = append(modules, d.Name)
-	}
-	var out []graph.Symbol
-	add := func(pkg string, namespaces ...string) {
-		alias := graph.Symbol{Manager: s.Manager, Package: pkg}
-		for _, name := range namespaces {
-			alias = alias.Child(graph.NamespaceDesc, name)
-		}
-		for _, d := range s.Descriptors[n:] { // importers cannot tell overloads apart
-			alias = alias.Child(d.Kind, d.Name)
-		}
-		out = append(out, alias)
-	}
-	switch {
-	case s.Manager == graph.ManagerMaven, s.Manager == "composer", s.Manager == "nuget":
-		add("", modules...)
-	case s.Manager == graph.ManagerPython && n == 1:
-		parts := strings.Split(modules[0], ".")
-		for i := range parts {
-			add(parts[0], strings.Join(parts[:i+1], "."))
-		}
-	case s.Manager == graph.ManagerNPM && n > 0:
-		add(s.Package, ".")
-		modules[n-1] = strings.TrimSuffix(modules[n-1], path.Ext(modules[n-1]))
-		for i := range modules {
-			add(s.Package, modules[:i+1]...)
-			if i > 0 && (modules[0] == "src" || modules[0] == "lib") {
-				add(s.Package, modules[1:i+1]...)
-			}
-		}
-		if n > 1 && modules[0] == "src" { // the file as it is built
-			file := modules[n-1]
-			for _, modules[0] = range []string{"dist", "lib"} {
-				for _, modules[n-1] = range []string{file, file + ".js"} {
-					add(s.Package, modules...)
-				}
-			}
-		}
-	case s.Manager == "cargo":
-		for i := range n + 1 {
-			add(strings.ReplaceAll(s.Package, "-", "_"), modules[:i]...)
-		}
 	}
 	return out
 }

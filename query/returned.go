@@ -160,7 +160,7 @@ func (f *flows) reaches(ctx context.Context, caller *read.Vertex, member *graph.
 	}
 	uses := f.uses[caller]
 	for _, s := range sources {
-		if uses[s.ID] || slices.ContainsFunc(publicIDs(s), func(id graph.VertexID) bool {
+		if uses[s.ID] || slices.ContainsFunc(f.publicIDs(s.ID), func(id graph.VertexID) bool {
 			return uses[id]
 		}) {
 			return true, nil
@@ -212,7 +212,7 @@ func (f *flows) sourcesOf(ctx context.Context, member *read.Vertex) ([]*graph.Ve
 		}
 	}
 	f.sources[member] = out
-	return out, nil
+	return out, f.findPublicNames(ctx, out)
 }
 
 // yields reports whether v, which has an edge to a type, gives its users a value of that type.

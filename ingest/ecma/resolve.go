@@ -29,6 +29,7 @@ func (a *analyzer) Resolve(ctx context.Context, p *lang.Parser, f *lang.File,
 	r := &resolver{a: a.tables, m: m, c: infer.New(a.tables), src: tables.NewSource(t, m), t: t,
 		out: out, from: out.FileScope(), sc: m.Top, types: graph.References}
 	r.moduleVertex()
+	m.ReportExports(out)
 	r.block(lang.Root, m.Symbol)
 	return nil
 }

@@ -273,6 +273,9 @@ func (r *goResolver) typeSpec(s int, doc string) {
 	if list := t.Child(s, lang.FTypeParameters); list != 0 {
 		r.useTypes(list, graph.UsesType)
 	}
+	if t.Kind(s) == lang.KTypeAlias && tn != 0 {
+		r.exportType(name, tn)
+	}
 	switch t.Kind(tn) {
 	case lang.KStructType:
 		r.fields(obj.named, tn)
@@ -395,12 +398,14 @@ func (r *goResolver) methods(n *goNamed, iface int) {
 func (r *goResolver) valueSpec(s int, doc string) {
 	t := r.t
 	first := true
+	var names []string
 	r.from = r.out.FileScope()
 	for c := range t.Kids(s) {
 		if t.Field(c) != lang.FName || t.Kind(c) != lang.KIdentifier {
 			continue
 		}
 		name := t.Text(c)
+		names = append(names, name)
 		obj := r.f.pkg.scope[name]
 		if obj == nil || name == "_" || obj.kind != declVar && obj.kind != declConst {
 			continue
@@ -420,8 +425,11 @@ func (r *goResolver) valueSpec(s int, doc string) {
 	if tn := t.Child(s, lang.FType); tn != 0 {
 		r.useTypes(tn, graph.UsesType)
 	}
-	for _, e := range exprs(t, t.Child(s, lang.FValue)) {
-		r.value(e)
+	for i, e := range exprs(t, t.Child(s, lang.FValue)) {
+		v := r.expr(e)
+		if r.use(v, e); i < len(names) && t.Kind(s) == lang.KVarSpec {
+			r.exportAlias(names[i], v)
+		}
 	}
 	r.from = r.out.FileScope()
 }

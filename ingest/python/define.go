@@ -144,6 +144,9 @@ func (w *walker) assignment(i int) *expr {
 		string(t.Bytes(left)) == "__all__" {
 		w.m.public = names(t, right)
 	}
+	if w.r != nil && w.s.fn == nil && w.s.class == nil {
+		w.r.exportAlias(left, right)
+	}
 	w.target(left, a)
 	return a.e
 }
@@ -273,6 +276,7 @@ func (w *walker) importStatement(i int) {
 				w.s.set(imp.binds, &expr{op: opImport, mod: w.m, imp: &imp.bound})
 			}
 		case w.r != nil:
+			w.r.exportImport(imp)
 		case imp.star:
 			w.m.stars = append(w.m.stars, imp.ref)
 		default:

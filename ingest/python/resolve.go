@@ -29,6 +29,7 @@ func (a *analyzer) Resolve(ctx context.Context, p *lang.Parser, f *lang.File,
 	w := &walker{a: a, m: m, t: t, s: &scope{}, r: r}
 	w.children(lang.Root)
 	r.flush()
+	r.exportDefinitions()
 	return nil
 }
 

@@ -27,6 +27,7 @@ func (a *analyzer) Resolve(ctx context.Context, p *lang.Parser, f *lang.File,
 		state: state{in: own.scope, nearest: own.scope, from: out.FileScope()}}
 	w.topLevel()
 	w.uses()
+	w.exports()
 	w.all(lang.Root)
 	return nil
 }

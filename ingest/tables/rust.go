@@ -133,6 +133,9 @@ func rustUses(s *scanner, i int) (out []use) {
 	for c := range s.t.Kids(i) {
 		below(c, nil)
 	}
+	for k := range out {
+		out[k].public = bytes.HasPrefix(s.t.Bytes(i), []byte("pub "))
+	}
 	return out
 }
 

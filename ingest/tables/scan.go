@@ -71,6 +71,8 @@ type use struct {
 	in   int      // where: an index in file.defs, -1 for the top level
 	node int
 
+	public bool // pub use
+
 	to     *entity // what it leads to
 	target *file
 }

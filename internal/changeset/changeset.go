@@ -25,6 +25,10 @@ func Encode(f *graph.OwnerFacts) (b []byte) {
 	}
 	named := map[graph.VertexID]bool{}
 	for edges := graph.MergeEdges(f.Edges); len(edges) > 0; {
+		if graph.IsExportKey(edges[0].DstKey) { // checks do not follow re-exports
+			edges = edges[1:]
+			continue
+		}
 		list := graph.Adjacency{Vertex: edges[0].Src}
 		for ; len(edges) > 0 && edges[0].Src == list.Vertex; edges = edges[1:] {
 			e := &edges[0]

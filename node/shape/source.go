@@ -284,7 +284,7 @@ func (s *Source) pass(ctx context.Context, spec *graph.ScanSpec, list []topology
 			return err
 		}
 		vs = slices.DeleteFunc(vs, func(x graph.Vertex) bool {
-			return spec.Repo != 0 && x.Repo != spec.Repo ||
+			return spec.Repo != 0 && x.Repo != spec.Repo || graph.IsExportKey(x.Key) ||
 				(spec.Index == graph.IndexName || spec.Index == graph.IndexExternal) && x.Name != spec.Value
 		})
 		if spec.Limit > 0 {

@@ -16,6 +16,7 @@ type Module struct {
 	Exports map[string]Export
 	stars   []string // export * from "..."
 	Imports []string // all specifiers, in order
+	entries []string // keys of the names under which its package exports it
 	Linked  map[string]Target
 	src     *Source
 	Classes map[uint32]*Class // those that others can reach, by where they start

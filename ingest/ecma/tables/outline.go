@@ -34,6 +34,7 @@ func (a *Tables) Linked(i int) lang.Linked {
 	}
 	out := lang.Linked{Place: xxhash.Sum64String(m.Symbol.Key), Leads: map[lang.Word]lang.Word{},
 		Alias: map[lang.Word][]lang.Word{}}
+	out.Own = xxhash.Sum64String(strings.Join(m.entries, "\n"))
 	also := func(what, word lang.Word) { out.Alias[what] = append(out.Alias[what], word) }
 	for spec, to := range m.Linked {
 		word := lang.PathWord(path.Base(spec))

@@ -81,6 +81,7 @@ func (a *Tables) Link(ctx context.Context) error {
 			m.Linked[spec] = a.resolveModule(m, spec)
 		}
 	}
+	a.findEntries(files)
 	return ctx.Err()
 }
 
