@@ -17,9 +17,9 @@ func conventionalNames(s graph.Symbol, search *exportSearch) []exportChain {
 		return nil
 	}
 	out := []exportChain{{name: name, search: search}}
-	switch inner := name.Path[len(name.Path)-members:]; {
-	case name.Manager == graph.ManagerGo:
-	case name.Manager == graph.ManagerNPM:
+	switch inner := name.Path[len(name.Path)-members:]; name.Manager {
+	case graph.ManagerGo:
+	case graph.ManagerNPM:
 		out = append(out, out[0].scriptSpellings()...)
 	default:
 		for k := 1; k < len(name.Path)-members; k++ {
