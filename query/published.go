@@ -54,6 +54,19 @@ func (c *call) publicIDs(id graph.VertexID) []graph.VertexID {
 	return nil
 }
 
+// reexportedIDs returns the public ids of each definition.
+func (c *call) reexportedIDs(ctx context.Context, defs []*graph.Vertex) (
+	[][]graph.VertexID, error) {
+	out := make([][]graph.VertexID, len(defs))
+	if err := c.findPublicNames(ctx, defs); err != nil {
+		return nil, err
+	}
+	for i, v := range defs {
+		out[i] = c.publicIDs(v.ID)
+	}
+	return out, nil
+}
+
 // findPublicNames adds definitions to c.public.
 func (c *call) findPublicNames(ctx context.Context, defs []*graph.Vertex) error {
 	if c.public == nil {

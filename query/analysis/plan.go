@@ -162,8 +162,12 @@ func (p *planner) findSubject(ctx context.Context) error {
 			}
 		}
 	}
+	ids, err := p.knownAs(ctx, s.nodes)
+	if err != nil {
+		return err
+	}
+	s.ids = slices.Concat(ids...)
 	for _, n := range s.nodes {
-		s.ids = append(s.ids, p.session.knownAs(p.vertex[n])...)
 		s.embedded = s.embedded || typeKinds.Has(v.Kind) && p.vertex[n].Kind == graph.Field
 	}
 	if s.member && family(v.Lang) == "typescript" {

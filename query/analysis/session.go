@@ -32,6 +32,8 @@ type Session struct {
 	Reader *read.Reader
 	// PublicNames returns the symbols under which importers know a definition.
 	PublicNames func(graph.Symbol) []graph.Symbol
+	// Reexports returns, for each definition, the ids that importers give it through re-exports.
+	Reexports func(context.Context, []*graph.Vertex) ([][]graph.VertexID, error)
 	// Unindexed describes source text or vectors that were needed and are not stored.
 	Unindexed []string
 

@@ -26,9 +26,28 @@ type foreignLink struct {
 	typ    graph.EdgeType
 }
 
-// knownAs returns the ids that other repositories may give a definition. They cannot see its kind:
-// a function that is passed as a value looks like a variable.
-func (s *Session) knownAs(v *graph.Vertex) []graph.VertexID {
+// knownAs returns, for each node, the ids that other repositories may give it.
+func (g *Graph) knownAs(ctx context.Context, nodes []node) ([][]graph.VertexID, error) {
+	defs := make([]*graph.Vertex, len(nodes))
+	for i, n := range nodes {
+		defs[i] = g.vertex[n]
+	}
+	out, err := g.session.Reexports(ctx, defs)
+	for i := 0; err == nil && i < len(defs); i++ {
+		ids := g.session.conventionalIDs(defs[i])
+		for _, id := range out[i] {
+			if !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+		out[i] = ids
+	}
+	return out, err
+}
+
+// conventionalIDs returns the ids of a definition that do not depend on re-exports. Importers
+// cannot see its kind: a function that is passed as a value looks like a variable.
+func (s *Session) conventionalIDs(v *graph.Vertex) []graph.VertexID {
 	own := v.Symbol()
 	ids := []graph.VertexID{v.ID}
 	if !symbolKinds.Has(v.Kind) || len(own.Descriptors) == 0 {
@@ -51,9 +70,13 @@ func (g *Graph) foreignLinks(ctx context.Context, nodes []node) ([]foreignLink, 
 	if !g.hasNeighbors() {
 		return nil, nil
 	}
+	ids, err := g.knownAs(ctx, nodes)
+	if err != nil {
+		return nil, err
+	}
 	var wanted []foreignLink
-	for _, n := range nodes {
-		for _, id := range g.session.knownAs(g.vertex[n]) {
+	for i, n := range nodes {
+		for _, id := range ids[i] {
 			wanted = append(wanted, foreignLink{target: n, via: id})
 		}
 	}
