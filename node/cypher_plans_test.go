@@ -26,6 +26,9 @@ func mixedGraph(n *testNode) {
 		im := begin(n, "mixed", name)
 		f := withRepo(im, file("a", &sprintf, functions...))
 		f.Edges[len(f.Edges)-1].DstForeign = true
+		export := graph.ExportName{Manager: graph.ManagerPython, Path: []string{"lib"}}
+		f.Edges = append(f.Edges, graph.Edge{Src: graph.IDOf(export.Child("b").Key()), // no scan finds it
+			Type: graph.ExportOf, DstKey: export.Child("Plain").Key(), DstForeign: true})
 		rows, err := graph.Diff(stored, f)
 		if err != nil {
 			n.t.Fatal(err)

@@ -69,7 +69,8 @@ func (s *Source) passKinds(ctx context.Context, v *topology.View, spec *graph.Sc
 			return err
 		}
 		vs = slices.DeleteFunc(vs, func(x graph.Vertex) bool {
-			return x.Kind == graph.KindNone || spec.Repo != 0 && x.Repo != spec.Repo
+			return x.Kind == graph.KindNone || spec.Repo != 0 && x.Repo != spec.Repo ||
+				spec.Index == graph.IndexExternal && graph.IsExportKey(x.Key)
 		})
 		if len(vs) == 0 {
 			continue
