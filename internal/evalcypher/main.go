@@ -120,19 +120,28 @@ var neo4jDetours = strings.NewReplacer(
 	"[a.n] = [b.n * 1.0]", "coalesce([a.n] = [b.n * 1.0], false)",
 )
 
-// documented reports whether Neo4j's answer to a query on a graph differs from ours for a known
-// fault of Neo4j.
-func (e *eval) documented(graph, query, got, want string) bool {
+// separateSets makes Neo4j finish the SET clauses before the last one for all rows: sorting needs
+// every row.
+func separateSets(query string) string {
+	last := strings.LastIndex(query, " SET ")
+	if last < 0 || !strings.Contains(query[:last], " SET ") {
+		return query
+	}
+	return query[:last] + " WITH * ORDER BY rand()" + query[last:]
+}
+
+// documented reports whether Neo4j's answer to a query differs from ours in a way that
+// docs/cypher.md lists. Writes are the statements that made the graph.
+func (e *eval) documented(writes []string, query, got, want string) bool {
 	if slices.ContainsFunc(neo4jRefusals, func(s string) bool { return strings.Contains(want, s) }) {
 		return true
 	}
-	detour := neo4jDetours.Replace(query)
-
+	detour := separateSets(neo4jDetours.Replace(query))
 	if detour == query {
 		return false
 	}
-	again, err := e.neo4j.answers([]string{graph, detour})
-	return err == nil && again[1] == got
+	again, err := e.neo4j.answers(append(slices.Clone(writes), detour))
+	return err == nil && again[len(writes)] == got
 }
 
 // random runs, on each of many graphs, queries that read and then some that write.
@@ -149,7 +158,8 @@ func (e *eval) random(seed uint64, queries int) error {
 			statements = append(statements, g.Statement())
 		}
 		_, err := e.compare(&t, statements, func(i int, got, want string) bool {
-			return e.documented(statements[0], statements[i], got, want)
+			earlier := slices.Concat(statements[:1], statements[1+reads:max(i, 1+reads)])
+			return e.documented(earlier, statements[i], got, want)
 		})
 		if err != nil {
 			return err
