@@ -93,6 +93,7 @@ func (e *Env) Execute(ctx context.Context, text string, params map[string]Value,
 	if err != nil {
 		return nil, err
 	}
+	q = e.localPlan(q, text, params)
 	if q.Batches && !q.Explain {
 		return nil, ErrBatches
 	}

@@ -31,6 +31,7 @@ type planKey struct {
 	text       string
 	params     string // their names
 	plain      bool
+	local      bool
 	statistics *statistics.Graph
 	foreign    string // the statistics of another node, encoded
 	catalog    string // encoded, if there is one
@@ -53,11 +54,28 @@ func (p *Plans) Counts() (hits, misses uint64) {
 
 // plan returns the plan of a query, from the cache if it has it.
 func (e *Env) plan(text string, params map[string]Value, o plan.Options) (*plan.Query, error) {
-	key := planKey{text: text, params: paramNames(params), plain: o.Plain, statistics: o.Statistics}
+	key := planKey{text: text, params: paramNames(params), plain: o.Plain, local: o.Local,
+		statistics: o.Statistics}
 	if len(o.Catalog) > 0 {
 		key.catalog = string(o.Catalog.Encode())
 	}
 	return e.Plans.get(key, func() (*plan.Query, error) { return planWith(text, o) })
+}
+
+// localPlan returns a plan that runs more steps in parallel than q, if q begins with a large scan
+// and all shards are on this node. Otherwise it returns q.
+func (e *Env) localPlan(q *plan.Query, text string, params map[string]Value) *plan.Query {
+	src, sharded := e.Source.(Sharded)
+	if !q.Wide || q.Indexes || e.Fork == nil || !sharded ||
+		slices.ContainsFunc(src.Shards(), func(s Shard) bool { return s.Remote }) {
+		return q
+	}
+	o := e.planOptions(params)
+	o.Local = true
+	if local, err := e.plan(text, params, o); err == nil && local.Parallel {
+		return local
+	}
+	return q
 }
 
 func paramNames(params map[string]Value) string {

@@ -21,6 +21,8 @@ type Options struct {
 	Statistics *statistics.Graph
 	// Catalog has the declared indexes.
 	Catalog graph.Catalog
+	// Local says that all shards are on this node, so the steps of an Exchange may read any of them.
+	Local bool
 }
 
 // Make judges a parsed query and plans it. The error is a *parse.Error.

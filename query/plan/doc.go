@@ -25,5 +25,6 @@
 //	L5  A step in a subquery that holds rows back (Aggregate, Distinct, Skip, Limit) treats those of
 //	    each row around the subquery apart, so that one run serves a whole batch.
 //	L6  The steps of an Exchange read nothing but the vertices that its scan finds and their edges,
-//	    which lie in the same shard, and give the same rows whenever they run.
+//	    which lie in the same shard, and give the same rows whenever they run. With Options.Local
+//	    they may read other shards; another node plans them differently, and so refuses them.
 package plan

@@ -289,8 +289,12 @@ func (q *Query) estimate(s *statistics.Graph) {
 		if len(p.Ops) == 0 {
 			continue
 		}
-		if x, ok := p.Ops[0].(*Exchange); ok {
-			x.Parallel = q.rows[x.Ops[0]] >= parallelFrom && !isOp[*Limit](x.Ops[len(x.Ops)-1])
+		first := p.Ops[0]
+		if x, ok := first.(*Exchange); ok {
+			first = x.Ops[0]
+			x.Parallel = q.rows[first] >= parallelFrom && !isOp[*Limit](x.Ops[len(x.Ops)-1])
+			q.Parallel = q.Parallel || x.Parallel
 		}
+		q.Wide = q.Wide || !q.Writes && q.rows[first] >= parallelFrom
 	}
 }

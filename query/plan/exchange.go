@@ -64,7 +64,7 @@ func (c *cut) scans(op Op) bool {
 // computes tells whether a shard can compute expressions.
 func (c *cut) computes(list ...Expr) bool {
 	need := NeedOf(list...)
-	away := func(slot int) bool { return !c.home[slot] }
+	away := func(slot int) bool { return !c.home[slot] && !c.options.Local }
 	return !slices.ContainsFunc(need.Vertices, away) && !slices.ContainsFunc(need.Edges, away) &&
 		!slices.ContainsFunc(list, unforeseeable)
 }
@@ -97,7 +97,7 @@ func (c *cut) takes(op Op) bool {
 		if c.bound = append(c.bound, op.To); op.Edge != nil {
 			c.bound = append(c.bound, op.Edge)
 		}
-		return !op.Variable && !c.grouped && c.home[op.From.N]
+		return !op.Variable && !c.grouped && (c.home[op.From.N] || c.options.Local)
 	case *Optional:
 		return c.takesAll(op.Body)
 	case *Collect:

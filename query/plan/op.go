@@ -20,6 +20,8 @@ type Query struct {
 	Calls    bool    // edges of type CALLS are followed
 	Keyed    bool    // a declared index could serve it
 	Indexes  bool    // one does
+	Wide     bool    // it only reads, and begins with a large scan
+	Parallel bool    // it has a parallel Exchange
 	Doubts   []Doubt // names that the schema does not have
 
 	rows map[Op]float64 // that steps are expected to give; nil without statistics

@@ -2,6 +2,7 @@ package graded
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -24,6 +25,8 @@ type Engine struct {
 	Counted bool // plans go by the statistics of the graph
 	Profile bool // all queries begin with PROFILE
 	Own     int  // queries that the engine ran itself
+	// Parallel makes the graph seem so large that shards run on goroutines of their own.
+	Parallel bool
 
 	reference reference.Graded
 	source    *seen // nil if the graph has changed
@@ -33,6 +36,7 @@ type Engine struct {
 	// disturb, if set, changes what another node replies.
 	disturb            func(*replies)
 	fragments, refused int // that other nodes ran, and did not
+	forks              atomic.Int64
 }
 
 // Reset implements tck.Database.
@@ -62,6 +66,14 @@ func (e *Engine) Run(text string, params map[string]any) (*tck.Result, error) {
 		Procedures: e.procedure, Functions: e.reference.Functions(), Plain: e.Plain, Plans: e.plans}
 	if e.Counted {
 		env.Statistics = e.source.Statistics()
+	}
+	if e.Parallel {
+		env.Statistics = new(*e.source.Statistics())
+		env.Statistics.Scale(100_000, 1)
+		env.Fork = func() (query.Source, func()) {
+			e.forks.Add(1)
+			return env.Source, func() {}
+		}
 	}
 	if e.Profile {
 		text = "PROFILE " + text

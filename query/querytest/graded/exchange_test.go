@@ -3,6 +3,7 @@ package graded
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -89,5 +90,27 @@ func TestExchange(t *testing.T) {
 	_, wrong = inOrder(t, &Engine{Shards: 2, Remote: 1, disturb: lose})
 	if !strings.Contains(wrong, "do not fit") {
 		t.Errorf("a reply is lost: %q", wrong)
+	}
+}
+
+// Parallel shards of one node follow any number of edges, and give the rows of the reference.
+func TestParallelShards(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
+	e := &Engine{Shards: 3, Parallel: true}
+	if query := compare(t, e, 60); query != "" {
+		t.Fatalf("the engine and the reference disagree on\n%s\n%q\n%q", query, rows(t, e, query),
+			rows(t, &e.reference, query))
+	}
+	if n := e.forks.Load(); n < 1000 {
+		t.Errorf("only %d shards ran in parallel", n)
+	}
+	if _, wrong := inOrder(t, e); wrong != "" {
+		t.Error(wrong)
+	}
+	before := e.forks.Load()
+	plan := fmt.Sprint(rows(t, e, "EXPLAIN MATCH (a)-->()-->(c) RETURN c.n, count(*)"))
+	if rows(t, e, "MATCH (a)-->()-->(c) RETURN c.n, count(*)"); e.forks.Load() != before+3 ||
+		strings.Count(plan, "aggregate") != 2 {
+		t.Errorf("%d shards ran in parallel, with the plan %s", e.forks.Load()-before, plan)
 	}
 }
