@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/analysis"
 	"github.com/codegraphdb/codegraph/query/read"
 )
@@ -38,7 +39,7 @@ func (c *call) analyze(ctx context.Context, repo string,
 		Reexports: c.reexportedIDs}
 	defer s.Close()
 	if err := run(ctx, s); err != nil {
-		return err
+		return withAnalysisRemedy(err)
 	}
 	var gaps []Gap
 	for _, detail := range s.Unindexed {
@@ -54,6 +55,21 @@ func (c *call) analyze(ctx context.Context, repo string,
 		}
 	}
 	return nil
+}
+
+// analysisRemedies replace those of queries: an analysis has no pattern and no partial result.
+var analysisRemedies = map[graph.Reason]string{
+	graph.ReasonEdges:   "raise --max-edges (API: max_edges)",
+	graph.ReasonMemory:  "raise --max-memory (API: max_memory)",
+	graph.ReasonTimeout: "raise --timeout (at most 30s)",
+}
+
+func withAnalysisRemedy(err error) error {
+	var limit *graph.Error
+	if errors.As(err, &limit) && strings.Contains(limit.Remedy, "--allow-partial") {
+		limit.Remedy = analysisRemedies[limit.Reason]
+	}
+	return err
 }
 
 // PlanRefactoring plans a refactoring of the symbol that ref names.
