@@ -58,7 +58,8 @@ func testBulkMerge(n *testNode) {
 	const rows = 600
 	for i, pattern := range []string{"(n:Bulk {id: i})", "(n:BulkIndexed {id: i, half: i / 2})",
 		"(n:BulkNamed {name: 'n' + i})", "(n:File {path: 'bulk/' + i})",
-		"(n:Function {name: 'bulk' + i})", "(n:Setting {key: 'k' + i})"} {
+		"(n:Function {name: 'bulk' + i})", "(n:Setting {key: 'k' + i})",
+		"(n:Function {key: 'f' + i})", "(n {key: 'bare' + i})"} {
 		for _, last := range []int{rows / 2, rows} {
 			text := "UNWIND range(1, %d) + [1] AS i MERGE %s RETURN count(DISTINCT n)"
 			if i == 0 && last == rows { // rows that come one by one
@@ -93,14 +94,14 @@ func testMergeSeesChanges(n *testNode) {
 
 func testConcurrentMerges(n *testNode) {
 	n.mustCypher("CREATE INDEX FOR (n:RacedIndexed) ON (n.k)")
-	for _, label := range []string{"Raced", "RacedIndexed"} {
+	for label, property := range map[string]string{"Raced": "k", "RacedIndexed": "k", "Enum": "key"} {
 		race := func(key func(worker, i int) int) {
 			var wg sync.WaitGroup
 			for worker := range 8 {
 				wg.Go(func() {
 					for i := range 2 {
 						k := key(worker, i)
-						_, _, err := n.cypher(fmt.Sprintf("MERGE (:%s {k: %d})", label, k), nil)
+						_, _, err := n.cypher(fmt.Sprintf("MERGE (:%s {%s: '%d'})", label, property, k), nil)
 						if err != nil && (k >= 0 || !graph.IsKind(err, graph.KindConflict)) {
 							n.t.Error(err)
 						}
@@ -115,7 +116,7 @@ func testConcurrentMerges(n *testNode) {
 			n.t.Errorf("16 MERGEs of different keys took %d transactions", started)
 		}
 		race(func(_, i int) int { return -1 - i })
-		n.wantRows("MATCH (n:"+label+") RETURN count(n), count(DISTINCT n.k)", "18 18")
+		n.wantRows("MATCH (n:"+label+") RETURN count(n), count(DISTINCT n."+property+")", "18 18")
 	}
 }
 

@@ -75,7 +75,7 @@ func (s *seekStep) find(v any) ([]*read.Vertex, error) {
 	if err != nil || !s.op.Key || len(found) > 0 && s.op.Labels != nil {
 		return found, err
 	}
-	if err := s.x.noteScans(labelSpecs(s.op.Labels, 0)); err != nil {
+	if err := s.note(v); err != nil {
 		return nil, err
 	}
 	more, err := s.user.having(&graph.ScanSpec{Index: graph.IndexUser, Value: "key"}, "key", []any{v})
@@ -84,6 +84,18 @@ func (s *seekStep) find(v any) ([]*read.Vertex, error) {
 	}
 	more, err = keepVertices(more, s.op.Labels.Meets)
 	return slices.Concat(found, more), err
+}
+
+// note enters a key into what MERGE relies on; before the cluster has key sets, the labels.
+func (s *seekStep) note(v any) error {
+	d := s.x.r.Draft
+	if d == nil || !d.Keyed || s.op.Merged == nil {
+		return s.x.noteScans(labelSpecs(s.op.Labels, 0))
+	}
+	if key, ok := hashKey(v); ok {
+		d.NoteKeys(s.op.Merged, []string{key})
+	}
+	return nil
 }
 
 // keepVertices returns the vertices for which keep is true.

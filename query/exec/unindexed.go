@@ -9,45 +9,90 @@ import (
 )
 
 // unindexed looks up, by the value of a property, the vertices of one scan that no index has by it.
-// It reads them once.
+// It reads them once, and follows the statement's own changes to user-created vertices.
 type unindexed struct {
 	x       *run
-	byValue map[string][]*read.Vertex
+	byValue map[string][]*read.Vertex // may list vertices that have lost the value
+	entered map[keyedVertex]bool
+	reader  *read.Reader
 	writes  int // Reader.Writes when they were read
+	changes int // of the draft, that were followed
 	held    int64
 }
 
 // having returns the vertices of a scan whose property has one of the values.
 func (u *unindexed) having(spec *graph.ScanSpec, key string, values []any) ([]*read.Vertex, error) {
-	if u.byValue == nil || u.writes != u.x.r.Writes {
-		if err := u.load(spec, key); err != nil {
-			return nil, err
-		}
+	if err := u.update(spec, key); err != nil {
+		return nil, err
 	}
 	var out []*read.Vertex
 	for i := 0; i < len(values) && len(u.byValue) > 0; i++ {
-		out = append(out, u.byValue[value.Key(values[i])]...)
+		want := value.Key(values[i])
+		err := u.each(spec, key, u.byValue[want], func(v *read.Vertex, now string) {
+			if now == want {
+				out = append(out, v)
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
 	}
-	return out, u.x.r.Fetch(u.x.ctx, out, false)
+	return out, nil
 }
 
-func (u *unindexed) load(spec *graph.ScanSpec, key string) error {
-	const entryBytes = 64
+func (u *unindexed) update(spec *graph.ScanSpec, key string) error {
 	r := u.x.r
-	r.Release(u.held)
-	u.byValue, u.writes, u.held = map[string][]*read.Vertex{}, r.Writes, 0
-	return u.x.scan(spec, func(vs []*read.Vertex) error {
-		for _, v := range vs {
-			p, err := v.LoadProperty(key)
-			if err != nil {
-				return err
-			}
-			k := value.Key(p)
-			u.byValue[k] = append(u.byValue[k], v)
+	switch {
+	case u.reader != r:
+	case u.writes == r.Writes:
+		return nil
+	case r.Draft != nil && spec.Index == graph.IndexUser && spec.Value != "":
+		var changed []*read.Vertex
+		for _, id := range r.Draft.Changed()[u.changes:] {
+			changed = append(changed, r.Vertex(id))
 		}
-		u.held += int64(len(vs)) * entryBytes
-		return r.Charge(int64(len(vs)) * entryBytes)
+		u.writes, u.changes = r.Writes, u.changes+len(changed)
+		return u.enter(spec, key, changed)
+	default:
+		r.Release(u.held)
+	}
+	*u = unindexed{x: u.x, reader: r, writes: r.Writes, byValue: map[string][]*read.Vertex{},
+		entered: map[keyedVertex]bool{}}
+	if r.Draft != nil {
+		u.changes = len(r.Draft.Changed())
+	}
+	return u.x.scan(spec, func(vs []*read.Vertex) error { return u.enter(spec, key, vs) })
+}
+
+func (u *unindexed) enter(spec *graph.ScanSpec, key string, vs []*read.Vertex) error {
+	const entryBytes = 128
+	err := u.each(spec, key, vs, func(v *read.Vertex, now string) {
+		if e := (keyedVertex{now, v.ID}); !u.entered[e] {
+			u.entered[e], u.byValue[now] = true, append(u.byValue[now], v)
+		}
 	})
+	if err != nil {
+		return err
+	}
+	u.held += int64(len(vs)) * entryBytes
+	return u.x.r.Charge(int64(len(vs)) * entryBytes)
+}
+
+// each visits those of vs that the scan finds now, with the key of their property.
+func (u *unindexed) each(spec *graph.ScanSpec, key string, vs []*read.Vertex,
+	visit func(v *read.Vertex, now string)) error {
+	vs = slices.DeleteFunc(slices.Clone(vs), func(v *read.Vertex) bool { return v.Deleted })
+	if err := u.x.r.Fetch(u.x.ctx, vs, false); err != nil {
+		return err
+	}
+	vs, err := keepVertices(vs, spec.Finds)
+	for i := 0; err == nil && i < len(vs); i++ {
+		var p any
+		if p, err = vs[i].LoadProperty(key); err == nil {
+			visit(vs[i], value.Key(p))
+		}
+	}
+	return err
 }
 
 // scan is Reader.Scan, also during an upgrade, when some nodes refuse derived indexes.

@@ -25,7 +25,11 @@ type KeyLookup struct {
 // serves it.
 func (m *matchPlan) keyAccess(v *patVertex, best access) (access, bool) {
 	own, builtin := v.labels.required()
-	if _, seek := best.op.(*Seek); seek || len(own) == 0 && !m.merging {
+	seek, _ := best.op.(*Seek)
+	if seek != nil && seek.Key && m.merging && len(own) == 0 {
+		seek.Merged = &graph.Keyed{Label: builtin, Properties: []string{"key"}}
+	}
+	if seek != nil || len(own) == 0 && !m.merging {
 		return best, false
 	}
 	equal, member := m.keyConds(v)

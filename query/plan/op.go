@@ -45,6 +45,7 @@ type Op interface{ step() }
 
 // Seek finds vertices by key or id. Where Many is set, By is a list.
 type Seek struct {
+	Merged *graph.Keyed // in MERGE, what the statement relies on if it finds nothing
 	To     *Slot
 	Key    bool // By is a symbol key, not an id
 	By     Expr
