@@ -13,7 +13,7 @@ import (
 )
 
 // TestApplications ingests the trees in testdata/applications and compares their calls and the
-// files that are not read in full. The expected lines are written by hand.
+// files that are not read in full. The expected lines are model-labelled.
 func TestApplications(t *testing.T) {
 	files, err := filepath.Glob("testdata/applications/*.txt")
 	if err != nil || len(files) == 0 {

@@ -12,8 +12,13 @@ import (
 // Frameworks add methods that the source does not show. They are entered without a symbol of the
 // tree: they only carry types to the calls that follow.
 
-// lombokGetters are the annotations that make Lombok generate getters.
-var lombokGetters = lang.WordSet(`Data Getter Value`)
+// The annotations that make Lombok generate each kind of method.
+var (
+	lombokGetters  = lang.WordSet(`Data Getter Value`)
+	lombokSetters  = lang.WordSet(`Data Setter`)
+	lombokWithers  = lang.WordSet(`With`)
+	lombokBuilders = lang.WordSet(`Builder`)
+)
 
 // annotated reports whether a declaration has one of the annotations.
 func (r reader) annotated(decl int, names map[string]bool) bool {
@@ -38,28 +43,61 @@ func (r reader) fromLombok(annotation string) bool {
 	})
 }
 
-// lombok adds the getters of the class declared at i.
+// lombok adds the generated methods of the class declared at i.
 func (r reader) lombok(i int, c *class) {
-	t, all := r.t, r.annotated(i, lombokGetters)
+	t, self := r.t, &spec{form: fClass, name: c.name}
+	var instance []*field
 	for x := range t.Kids(t.Child(i, lang.FBody)) {
 		if t.Kind(x) != lang.KFieldDeclaration {
 			continue
 		}
-		own := r.annotated(x, lombokGetters)
 		for d := range t.Kids(x) {
 			if t.Kind(d) != lang.KVariableDeclarator {
 				continue
 			}
 			f := c.fields[t.FieldText(d, lang.FName)]
-			if f == nil || f.name == "" || !own && (!all || f.mods&isStatic != 0) {
+			if f == nil || f.name == "" {
 				continue
 			}
-			prefix := "get"
+			static := f.mods & isStatic
+			if static == 0 {
+				instance = append(instance, f)
+			}
+			has := func(annotations map[string]bool) bool {
+				return r.annotated(x, annotations) || static == 0 && r.annotated(i, annotations)
+			}
+			prefix, name := "get", strings.ToUpper(f.name[:1])+f.name[1:]
 			if f.spec.form == fPrimitive && f.spec.name == "boolean" {
 				prefix = "is"
 			}
-			c.generate(prefix+strings.ToUpper(f.name[:1])+f.name[1:], f.mods&isStatic, f.spec)
+			if has(lombokGetters) {
+				c.generate(prefix+name, static, f.spec)
+			}
+			if has(lombokSetters) {
+				c.generate("set"+name, static, f.spec, &spec{form: fPrimitive, name: "void"})
+			}
+			if has(lombokWithers) {
+				c.generate("with"+name, 0, f.spec, self)
+			}
 		}
+	}
+	if r.annotated(i, lombokBuilders) {
+		c.generateBuilder(self, instance)
+	}
+}
+
+// generateBuilder lets the class stand in for its builder, which has no declaration. It does
+// nothing if a call on the builder could then be mistaken for one of a declared method.
+func (c *class) generateBuilder(self *spec, fields []*field) {
+	declared := func(f *field) bool { return len(c.methods[f.name]) > 0 }
+	if len(c.methods["build"]) > 0 || slices.ContainsFunc(fields, declared) {
+		return
+	}
+	c.generate("builder", isStatic, self)
+	c.generate("toBuilder", 0, self)
+	c.generate("build", 0, self)
+	for _, f := range fields {
+		c.generate(f.name, 0, f.spec, self)
 	}
 }
 
@@ -111,17 +149,18 @@ func (r reader) fromSpringData(name string) bool {
 }
 
 // generatedCall reports a call of a generated method: as one of the library type that the class
-// inherits it from, or else as a use of the field that it returns.
+// inherits it from, or else as a use of the field that it reads or sets.
 func (r *resolver) generatedCall(m *method, at int) {
 	if above := r.missingAbove(m.class); m.class.isInterface() && len(above) > 0 {
 		inherited := method{name: m.name}
 		r.out.Edge(r.from, graph.Calls, r.out.Foreign(inherited.key(above[0].sym.Key)), lang.ByGuess, at)
 		return
 	}
-	for _, prefix := range []string{"get", "is"} {
+	for _, prefix := range []string{"get", "is", "set", "with", ""} {
 		if name, ok := strings.CutPrefix(m.name, prefix); ok && name != "" {
 			if f := m.class.fields[strings.ToLower(name[:1])+name[1:]]; f != nil {
 				r.out.Edge(r.from, graph.References, f.sym, lang.ByType, at)
+				return
 			}
 		}
 	}

@@ -26,13 +26,22 @@ var (
 		pattern: regexp.MustCompile(`(?m)^\s*(?:type\s+)?\w+\[\w+(?:,\s*\w+)*\s+[^=\n]+\]\s*(=)`)}
 	templateString = respelling{fill: 'f',
 		pattern: regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`)}
+	// The default of a type parameter, as in [T = int], reads as its bound.
+	typeDefault = respelling{fill: ':', local: true,
+		pattern: regexp.MustCompile(`[\[,]\s*\w+\s*(=)[^=]`)}
+	importPhase = respelling{fill: ' ',
+		pattern: regexp.MustCompile(`\bimport\s+(defer|source)\s+(?:\*|\w+\s+from\b)`)}
+	// The names that a module import brings stay unresolved.
+	moduleImport = respelling{fill: ' ',
+		pattern: regexp.MustCompile(`(?m)^\s*(import[ \t]+module[ \t]+[\w.]+[ \t]*;)`)}
 
 	respellings = [grammars][]respelling{
 		Go:         {newOfExpression, genericAlias},
-		Python:     {templateString},
-		JavaScript: {bareAmpersand},
-		TypeScript: {typeofImport},
-		TSX:        {typeofImport, bareAmpersand},
+		Python:     {templateString, typeDefault},
+		JavaScript: {bareAmpersand, importPhase},
+		TypeScript: {typeofImport, importPhase},
+		TSX:        {typeofImport, bareAmpersand, importPhase},
+		Java:       {moduleImport},
 	}
 )
 
