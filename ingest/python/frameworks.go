@@ -12,6 +12,10 @@ var (
 	querySetMany = wordSet(`all filter exclude order_by distinct reverse annotate alias none using only
 		defer select_related prefetch_related select_for_update union iterator`)
 	querySetPair = wordSet(`get_or_create update_or_create aget_or_create aupdate_or_create`)
+	// The same for a SQLAlchemy query.
+	alchemyOne  = wordSet(`first one one_or_none scalar get`)
+	alchemyMany = wordSet(`filter filter_by where order_by limit offset join outerjoin options distinct
+		with_for_update`)
 	// taskDispatchers are the methods by which Celery, RQ, Dramatiq and Django run a task.
 	taskDispatchers = wordSet(`delay delay_on_commit apply apply_async s si signature send
 		send_with_options enqueue`)
@@ -21,12 +25,18 @@ var (
 // relations are extracted by name.
 const knownFrameworks = `django fastapi flask`
 
-const querySet = "django.db.models.QuerySet"
+const (
+	querySet     = "django.db.models.QuerySet"
+	alchemyQuery = "sqlalchemy.orm.Query"
+)
 
 // frameworkResult returns the result of a call of a framework's function, nil if none is known.
 func (v *evaluator) frameworkResult(s *shape, args []*expr) types {
 	name := lastPart(s.path)
 	if s.on != nil {
+		if strings.HasPrefix(s.on.path, "sqlalchemy.") || strings.HasPrefix(s.on.path, "sqlmodel.") {
+			return v.alchemyResult(s.on, name, args)
+		}
 		if s.on.path != querySet || len(s.on.args) == 0 {
 			return nil
 		}
@@ -48,6 +58,32 @@ func (v *evaluator) frameworkResult(s *shape, args []*expr) types {
 		return v.model(args)
 	case name == "ManyToManyField":
 		return anInstance(querySet, v.model(args))
+	}
+	return nil
+}
+
+// alchemyResult returns the result of a method of a SQLAlchemy session or query.
+func (v *evaluator) alchemyResult(on *shape, name string, args []*expr) types {
+	if on.path == alchemyQuery && len(on.args) > 0 {
+		switch {
+		case alchemyOne[name]:
+			return on.args[0]
+		case alchemyMany[name]:
+			return types{on}
+		case name == "all":
+			return iterable(on.args[0])
+		}
+		return opaque
+	}
+	if !strings.HasSuffix(on.path, "Session") || len(args) == 0 {
+		return nil
+	}
+	switch class := v.types(args[0]); {
+	case len(class) != 1 || class[0].kind != sClass:
+	case name == "get":
+		return v.instances(class)
+	case name == "query" && len(args) == 1:
+		return anInstance(alchemyQuery, v.instances(class))
 	}
 	return nil
 }
