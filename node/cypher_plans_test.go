@@ -247,6 +247,8 @@ func TestParallelScan(t *testing.T) {
 		"MATCH (f:Function) WHERE NOT (f)<-[:CALLS]-() WITH f MATCH (f)-->(g) RETURN f.key, g.key",
 		"MATCH (f:Function)-[:CALLS]->() RETURN f.path, count(*) ORDER BY f.path LIMIT 9",
 		"MATCH (f:Function)-[e]->()-->(g) RETURN g.name, sum(e.count) ORDER BY g.name",
+		"MATCH (f:Function)-[e:CALLS]->() WITH f, collect(e) AS es " +
+			"WHERE any(x IN es WHERE x.line > 0) RETURN count(*)",
 		"MATCH (f) WHERE f.line > 0 RETURN f.name, 1 / (size(f.name) - 4)",
 	} {
 		var got, want rowList

@@ -66,7 +66,8 @@ func (c *call) exportSteps(ctx context.Context, names []graph.ExportName,
 type exportChain struct {
 	name    graph.ExportName
 	search  *exportSearch
-	nesting int // see maxNesting
+	nesting int  // see maxNesting
+	private bool // the name is not exported, so only a re-export of the name itself applies
 	// assumed, if not zero, is the length of a prefix that is only assumed to lead here, by a
 	// wildcard or by convention. A re-export of that prefix overrules the assumption.
 	assumed int
@@ -94,6 +95,9 @@ func (ch exportChain) next(steps map[string][]exportStep) (out []exportChain) {
 	for k := range ch.name.Path {
 		rest := ch.name.Path[k+1:]
 		for _, s := range steps[ch.name.Prefix(k+1).Key()] {
+			if ch.private && (s.wildcard || len(rest) > 0) {
+				continue
+			}
 			n := exportChain{name: s.to.Child(rest...), search: ch.search, nesting: ch.nesting}
 			if len(s.to.Path) > k+1 && len(rest) >= ch.search.members {
 				n.nesting++

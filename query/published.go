@@ -54,15 +54,36 @@ func (c *call) publicIDs(id graph.VertexID) []graph.VertexID {
 	return nil
 }
 
-// reexportedIDs returns the public ids of each definition.
+// reexportedIDs returns, for each definition, its aliases that some repository uses. It takes a few
+// at a time, each with a reader of its own, because most names that are tried do not exist.
 func (c *call) reexportedIDs(ctx context.Context, defs []*graph.Vertex) (
 	[][]graph.VertexID, error) {
-	out := make([][]graph.VertexID, len(defs))
-	if err := c.findPublicNames(ctx, defs); err != nil {
-		return nil, err
+	const atOnce = 128
+	used, limits := map[graph.VertexID][]graph.VertexID{}, c.r.Limits()
+	limits.Lender = nil // a loan would last until the request ends
+	for some := range slices.Chunk(defs, atOnce) {
+		part := &call{env: c.env, r: read.NewReader(c.r.Source(), c.env.Snapshot, limits),
+			gaps: c.gaps, exportsCut: c.exportsCut}
+		vs := make([]*read.Vertex, len(some))
+		for i, v := range some {
+			vs[i] = part.r.Vertex(v.ID)
+			part.r.SetProps(vs[i], v, false)
+		}
+		aliases, err := part.published(ctx, vs)
+		if err == nil {
+			err = c.r.Spent(part.r.Cost())
+		}
+		if err != nil {
+			return nil, err
+		}
+		c.gaps, c.exportsCut = part.gaps, part.exportsCut
+		for _, a := range aliases {
+			used[a.of.ID] = append(used[a.of.ID], a.as.ID)
+		}
 	}
+	out := make([][]graph.VertexID, len(defs))
 	for i, v := range defs {
-		out[i] = c.publicIDs(v.ID)
+		out[i] = used[v.ID]
 	}
 	return out, nil
 }
@@ -81,8 +102,8 @@ func (c *call) findPublicNames(ctx context.Context, defs []*graph.Vertex) error 
 		}
 		searches[v] = &exportSearch{seen: map[string]bool{}}
 		first := conventionalNames(v.Symbol(), searches[v])
-		if repositoryPrivate(v) { // only a recorded alias exports it
-			first = first[:min(len(first), 1)]
+		if repositoryPrivate(v) && len(first) > 0 {
+			first, first[0].private = first[:1], true
 		}
 		chains = append(chains, first...)
 		if several && len(first) > 0 && len(defs) <= maxImporterLookups && !repositoryPrivate(v) {

@@ -64,7 +64,9 @@ func (c *cut) scans(op Op) bool {
 // computes tells whether a shard can compute expressions.
 func (c *cut) computes(list ...Expr) bool {
 	need := NeedOf(list...)
-	away := func(slot int) bool { return !c.home[slot] && !c.options.Local }
+	// What was held back is no longer on the scan's page, so its edges cannot be read there.
+	anywhere := c.options.Local && !c.grouped
+	away := func(slot int) bool { return !c.home[slot] && !anywhere }
 	return !slices.ContainsFunc(need.Vertices, away) && !slices.ContainsFunc(need.Edges, away) &&
 		!slices.ContainsFunc(list, unforeseeable)
 }
