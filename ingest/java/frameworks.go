@@ -87,10 +87,10 @@ func (r reader) lombok(i int, c *class) {
 }
 
 // generateBuilder lets the class stand in for its builder, which has no declaration. It does
-// nothing if a call on the builder could then be mistaken for one of a declared method.
+// nothing if a call on the builder could be mistaken for one of a declared or inherited method.
 func (c *class) generateBuilder(self *spec, fields []*field) {
 	declared := func(f *field) bool { return len(c.methods[f.name]) > 0 }
-	if len(c.methods["build"]) > 0 || slices.ContainsFunc(fields, declared) {
+	if c.extends || len(c.methods["build"]) > 0 || slices.ContainsFunc(fields, declared) {
 		return
 	}
 	c.generate("builder", isStatic, self)

@@ -26,9 +26,11 @@ var (
 		pattern: regexp.MustCompile(`(?m)^\s*(?:type\s+)?\w+\[\w+(?:,\s*\w+)*\s+[^=\n]+\]\s*(=)`)}
 	templateString = respelling{fill: 'f',
 		pattern: regexp.MustCompile(`(?:^|[^\w"'\\%])[rR]?([tT])[rR]?["']`)}
-	// The default of a type parameter, as in [T = int], reads as its bound.
-	typeDefault = respelling{fill: ':', local: true,
-		pattern: regexp.MustCompile(`[\[,]\s*\w+\s*(=)[^=]`)}
+	// Type parameters with defaults, as in [T = int], are left out.
+	typeDefault = respelling{fill: ' ', local: true,
+		pattern: regexp.MustCompile(`\b(?:def|class)\s+\w+(\[[^\n=()]*=[^\n()]*?\])\s*[(:]`)}
+	aliasDefault = respelling{fill: ' ', local: true,
+		pattern: regexp.MustCompile(`\btype\s+\w+(\[[^\n=\]]*=[^\n]*?\])\s*=`)}
 	importPhase = respelling{fill: ' ',
 		pattern: regexp.MustCompile(`\bimport\s+(defer|source)\s+(?:\*|\w+\s+from\b)`)}
 	// The names that a module import brings stay unresolved.
@@ -37,7 +39,7 @@ var (
 
 	respellings = [grammars][]respelling{
 		Go:         {newOfExpression, genericAlias},
-		Python:     {templateString, typeDefault},
+		Python:     {templateString, typeDefault, aliasDefault},
 		JavaScript: {bareAmpersand, importPhase},
 		TypeScript: {typeofImport, importPhase},
 		TSX:        {typeofImport, bareAmpersand, importPhase},

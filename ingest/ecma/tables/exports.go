@@ -44,8 +44,11 @@ func (a *Tables) findEntries(files []*Module) {
 	}
 }
 
+// maxEntries bounds the subpaths of one module, each of which repeats all its exports.
+const maxEntries = 32
+
 func (m *Module) addEntry(u *lang.Unit, sub string) {
-	if m == nil || u.Name == "" || u.Name != u.Package {
+	if m == nil || len(m.entries) == maxEntries || u.Name == "" || u.Name != u.Package {
 		return
 	}
 	if key := ForeignKey(path.Join(u.Name, sub), "", 0); !slices.Contains(m.entries, key) {
