@@ -56,7 +56,7 @@ fi
 
 # -count=1: tests that start binaries do not import them, so a cached result could be stale.
 flags=(-count=1 -timeout "${TEST_TIMEOUT:-20m}")
-[[ $suite != race ]] || flags=(-race -count=1 -timeout "${RACE_TIMEOUT:-30m}")
+[[ $suite != race ]] || flags=(-race -count=1 -timeout "${RACE_TIMEOUT:-20m}")
 [[ $suite != quick || $# -gt 0 ]] || flags+=(-skip "$DRIFT")
 go test "${flags[@]}" "${packages[@]}"
 if [[ $suite == integration && $# -eq 0 ]]; then
