@@ -30,8 +30,12 @@ const (
 	// VersionIndexes adds declared indexes, constraints and the key sets of MERGE.
 	VersionIndexes = VersionSearch
 
+	// Version3 covers every format that the second release lacks. It is not released yet: give each
+	// new format a constant with this value.
+	Version3 Version = 3
+
 	// LatestVersion is the newest version that this program supports.
-	LatestVersion = VersionSearch
+	LatestVersion = Version3
 )
 
 // Advertised returns the version that a node supports, given the number it sent.

@@ -119,7 +119,7 @@ func TestE2ERollsUnderLoad(t *testing.T) {
 	})
 	roll("finalize", current, func() {
 		c.cgctl(current, "upgrade", "finalize")
-		c.says(true, "cluster version 2", "upgrade", "status")
+		c.says(true, "cluster version 3", "upgrade", "status")
 		c.says(false, "finalized", "upgrade", "rollback", "--dir", c.Dir())
 	})
 	l.verify()

@@ -39,7 +39,7 @@ func (s *upgradeServer) FinalizeUpgrade(ctx context.Context, _ *adminv1.Finalize
 	if err != nil {
 		return nil, err
 	}
-	target := now.GetLatestVersion()
+	target := finalizeTarget(now)
 	resp := &adminv1.FinalizeUpgradeResponse{PreviousVersion: now.GetClusterVersion(),
 		ClusterVersion: target}
 	if target == now.GetClusterVersion() {
@@ -67,4 +67,18 @@ func (s *upgradeServer) FinalizeUpgrade(ctx context.Context, _ *adminv1.Finalize
 	}
 	s.node.logger.Info("upgrade finalized", "cluster_version", target)
 	return resp, nil
+}
+
+// finalizeTarget is the newest version that a member advertises, so that max-cluster-version on all
+// nodes can select an intermediate one. If that gains nothing it is the latest version, and the
+// refusal then names the nodes that hold the cluster back.
+func finalizeTarget(now *adminv1.GetClusterVersionResponse) uint32 {
+	var newest uint32
+	for _, m := range now.GetMembers() {
+		newest = max(newest, m.GetMaxClusterVersion())
+	}
+	if newest > now.GetClusterVersion() {
+		return newest
+	}
+	return now.GetLatestVersion()
 }

@@ -63,6 +63,24 @@ func TestFinalize(t *testing.T) {
 	}
 }
 
+func TestFinalizeInSteps(t *testing.T) {
+	n := single(t, twoShards, func(o *Options) { o.MaxClusterVersion = 1 })
+	for _, step := range []struct{ limit, from, to uint32 }{{2, 1, 2}, {0, 2, 3}, {0, 3, 3}} {
+		n.stop()
+		n.opts.MaxClusterVersion = int(step.limit)
+		n = n.again()
+		s := newSearcher(t, n)
+		eventually.Nil(t, "the node serves", func() error {
+			_, err := s.ClusterVersion(call(t))
+			return err
+		})
+		resp, err := s.FinalizeUpgrade(call(t))
+		if err != nil || resp.GetPreviousVersion() != step.from || resp.GetClusterVersion() != step.to {
+			t.Fatalf("finalize with %+v: %v, %v", step, resp, err)
+		}
+	}
+}
+
 // refusesNewFormats sends what a client must not send before finalize.
 func refusesNewFormats(t *testing.T, n *testNode) {
 	t.Helper()
