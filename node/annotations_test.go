@@ -45,7 +45,7 @@ func TestLabelQuerySkipsAnnotations(t *testing.T) {
 		source := n.newSource(view, false)
 		defer source.close()
 		scans := &annotationScans{Rows: source}
-		env.Source = n.servers.shape.Over(scans, view)
+		env.Source = n.shape.Over(scans, view)
 		if got := sortedRows(t, env, text); view.At >= latest.Snapshot.Timestamp &&
 			!slices.Equal(got, want) {
 			t.Fatalf("from the topology: %v, want %v", got, want)

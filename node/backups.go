@@ -13,7 +13,7 @@ import (
 )
 
 func (n *Node) openBackups() (err error) {
-	n.servers.backups, err = backups.New(backups.Deps{Views: n.servers.views, Logger: n.logger,
+	n.backups, err = backups.New(backups.Deps{Views: n.views, Logger: n.logger,
 		KeyFile: n.opts.BackupKeyFile, Locations: n.opts.BackupLocations,
 		AnyLocation: len(n.opts.BackupLocations) == 0 && n.opts.LocalClientsOnly(),
 		Term:        n.meta.leading.Term, Sync: n.waitReadIndex, Propose: n.proposeMeta,

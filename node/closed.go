@@ -19,9 +19,9 @@ import (
 // openViews ties closed timestamps and the choice of views to the node.
 func (n *Node) openViews() {
 	known := closed.NewKnown(time.Now)
-	n.servers.closed = closed.NewPublisher(&forClosed{node: n}, known, n.logger)
-	n.servers.views = views.New(views.Deps{State: n.meta.state, Grants: n.meta.grants,
-		Closed: known, Hurry: n.servers.closed.Hurry, ReadIndex: n.readIndex,
+	n.closed = closed.NewPublisher(&forClosed{node: n}, known, n.logger)
+	n.views = views.New(views.Deps{State: n.meta.state, Grants: n.meta.grants,
+		Closed: known, Hurry: n.closed.Hurry, ReadIndex: n.readIndex,
 		Applied: func(shard uint64) (uint64, bool) {
 			r := n.ownReplica(shard)
 			if r == nil {
@@ -70,7 +70,7 @@ func (f *forClosed) Led() []closed.Leader {
 		if r.LeaderTerm() == 0 {
 			continue
 		}
-		if l, ok := f.node.servers.txns.Leading(r.Desc().ID); ok {
+		if l, ok := f.node.txns.Leading(r.Desc().ID); ok {
 			out = append(out, leading{l, r})
 		}
 	}
@@ -174,7 +174,7 @@ func (f forQueries) Await(ctx context.Context, token uint64) (behind []string) {
 
 func (n *Node) awaitAt(ctx context.Context, node string, token uint64) error {
 	if node == n.id() {
-		return n.servers.views.Await(ctx, graph.Timestamp(token))
+		return n.views.Await(ctx, graph.Timestamp(token))
 	}
 	client, err := n.peers.client(node)
 	if err == nil {

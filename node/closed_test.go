@@ -106,7 +106,7 @@ func testTokens(t *testing.T, nodes []*testNode) {
 		token := nodes[i%3].mustMutate(newTxn(0, setBalance(key, i))).GetToken()
 		for j := range int64(3) {
 			n := nodes[(i+j)%3]
-			if at := n.servers.views.Minimum(); uint64(at) < token {
+			if at := n.views.Minimum(); uint64(at) < token {
 				behind++
 			}
 			got, trailer, err := n.read(key, &queryv1.ReadOptions{Token: token})
@@ -126,7 +126,7 @@ func testTokens(t *testing.T, nodes []*testNode) {
 // has heard of no closed timestamp at all; one that was never granted is refused.
 func testRule6_3Token(t *testing.T, nodes []*testNode) {
 	token := nodes[0].mustMutate(newTxn(0, createVertex("A", 1))).GetToken()
-	deps := nodes[1].servers.views.Deps
+	deps := nodes[1].views.Deps
 	deps.Closed = closed.NewKnown(time.Now)
 	deps.Grants = oracle.NewBatcher(func(context.Context, int) (oracle.Grant, error) {
 		return oracle.Grant{}, graph.Errorf("test", graph.KindUnavailable, "the oracle is gone")

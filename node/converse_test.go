@@ -66,7 +66,7 @@ func testConversations(t *testing.T, nodes []*testNode) {
 	}
 	all.Wait()
 	eventually.True(t, "queries that were given up and idle streams have ended", func() bool {
-		return n.servers.queries.Counts().Running == 0 && s.talking.Load() == 0
+		return n.queries.Counts().Running == 0 && s.talking.Load() == 0
 	})
 	wantTimeout(t, n)
 }

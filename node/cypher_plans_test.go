@@ -74,7 +74,7 @@ func envOf(t testing.TB, n *testNode, topology bool) *query.Env {
 	open := func() (query.Source, func()) {
 		rows := n.newSource(view, false)
 		if topology {
-			return n.servers.shape.Over(rows, view), rows.close
+			return n.shape.Over(rows, view), rows.close
 		}
 		return rows, rows.close
 	}
@@ -229,7 +229,7 @@ func largeGraph(t testing.TB, n *testNode, files int) *query.Env {
 	}
 	token := im.commit().GetToken()
 	return awaitTopology(t, n, func(env *query.Env) bool {
-		env.Statistics = n.servers.shape.Statistics()
+		env.Statistics = n.shape.Statistics()
 		return uint64(env.Snapshot.Timestamp) >= token && env.Statistics != nil &&
 			env.Statistics.Vertices(0) >= int64(100*files)
 	})

@@ -99,7 +99,7 @@ func TestFragments(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually.True(t, "it has a replica and its topology", func() bool {
-		size, _ := gateway.servers.shape.Size()
+		size, _ := gateway.shape.Size()
 		return size > 0
 	})
 	whole, part := client(t, nodes[0]), client(t, gateway)
@@ -139,6 +139,6 @@ func TestFragments(t *testing.T) {
 	cancel()
 	<-ended
 	eventually.True(t, "they end with their query", func() bool {
-		return f.hanging.Load() == 0 && gateway.servers.queries.Counts().Running == 0
+		return f.hanging.Load() == 0 && gateway.queries.Counts().Running == 0
 	})
 }

@@ -50,5 +50,5 @@ func (f forRetention) Closed() (at graph.Timestamp, bounded bool) {
 	if !f.State().Transactions() {
 		return 0, false
 	}
-	return f.node.servers.views.Minimum(), true
+	return f.node.views.Minimum(), true
 }

@@ -110,9 +110,9 @@ func testConcurrentMerges(n *testNode) {
 			}
 			wg.Wait()
 		}
-		before := n.servers.txns.Counts()
+		before := n.txns.Counts()
 		race(func(worker, i int) int { return 2*worker + i })
-		if started := n.servers.txns.Counts().Started - before.Started; started != 16 {
+		if started := n.txns.Counts().Started - before.Started; started != 16 {
 			n.t.Errorf("16 MERGEs of different keys took %d transactions", started)
 		}
 		race(func(_, i int) int { return -1 - i })

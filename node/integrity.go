@@ -7,13 +7,13 @@ import (
 
 // openIntegrity makes what scrubs and compares the replicas of the node.
 func (n *Node) openIntegrity() {
-	n.servers.integrity = integrity.New(integrity.Options{Self: n.id(), Set: n.groups,
+	n.integrity = integrity.New(integrity.Options{Self: n.id(), Set: n.groups,
 		Conn: n.peers.conn, Logger: n.logger, ScrubEvery: n.opts.ScrubEvery,
 		ScrubRate: n.opts.ScrubRate})
 }
 
 func (n *Node) serveIntegrity() {
-	peerv1.RegisterIntegrityServiceServer(n.servers.peer, n.servers.integrity)
+	peerv1.RegisterIntegrityServiceServer(n.servers.peer, n.integrity)
 }
 
 var (
@@ -29,7 +29,7 @@ var (
 )
 
 func (c *nodeCollector) collectIntegrity(send func(figure, float64, ...string)) {
-	m := c.node.servers.integrity.Metrics()
+	m := c.node.integrity.Metrics()
 	send(figScrubs, float64(m.Scrubs))
 	send(figRead, float64(m.Bytes))
 	send(figDamage, float64(m.Damaged))

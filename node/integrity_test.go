@@ -79,7 +79,7 @@ func TestDivergedReplica(t *testing.T) {
 			t.Errorf("%v; the bad one is %s", r, rep.ServerID())
 		}
 	}
-	if m := leader.servers.integrity.Metrics(); m.Diverged != 1 {
+	if m := leader.integrity.Metrics(); m.Diverged != 1 {
 		t.Errorf("metrics are %+v", m)
 	}
 	replacedBy(t, nodes, bad, id, rep)
@@ -134,7 +134,7 @@ func verified(t *testing.T, nodes []*testNode, id uint64) (at *testNode,
 	t.Helper()
 	eventually.Nil(t, "the replicas are compared", func() (err error) {
 		at = leaderAmong(t, id, nodes...)
-		found, err = at.servers.integrity.Verify(call(t), &peerv1.VerifyRequest{ShardId: id})
+		found, err = at.integrity.Verify(call(t), &peerv1.VerifyRequest{ShardId: id})
 		return err
 	})
 	return at, found
@@ -161,7 +161,7 @@ func TestDamagedTable(t *testing.T) {
 	id := firstShard(nodes[0]).ID
 	bad := leaderAmong(t, id, nodes...)
 	r := bad.groups.Get(id)
-	if err := bad.servers.integrity.Scrub(call(t), id); err != nil {
+	if err := bad.integrity.Scrub(call(t), id); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := r.State().Flush(); err != nil {
@@ -170,7 +170,7 @@ func TestDamagedTable(t *testing.T) {
 	var err error
 	eventually.Nil(t, "a scrub finds it", func() error { // a compaction may remove what was flipped
 		flipTables(t, bad.dir.Shard(id, "db"))
-		if err = bad.servers.integrity.Scrub(call(t), id); err == nil {
+		if err = bad.integrity.Scrub(call(t), id); err == nil {
 			return fmt.Errorf("all is well")
 		}
 		return nil
@@ -181,7 +181,7 @@ func TestDamagedTable(t *testing.T) {
 	replacedBy(t, nodes, bad, id, r.Self())
 	sameDigests(t, nodes...)
 	ingestFile(bad, "s", "1", file("q", nil, "C"))
-	if m := bad.servers.integrity.Metrics(); m.Damaged != 1 || m.Scrubs == 0 {
+	if m := bad.integrity.Metrics(); m.Damaged != 1 || m.Scrubs == 0 {
 		t.Errorf("metrics are %+v", m)
 	}
 }

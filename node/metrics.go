@@ -55,8 +55,8 @@ func newMetrics(n *Node) *metrics {
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), &nodeCollector{n},
 		securityCollector{n},
 		metricSources{Log: n.storage.logs.Metrics, Connections: n.trans.Metrics,
-			Drift: n.meta.oracle.Drift, Transactions: n.servers.txns.Counts,
-			Queries: n.servers.queries.Counts, Topology: n.servers.shape.Size})
+			Drift: n.meta.oracle.Drift, Transactions: n.txns.Counts,
+			Queries: n.queries.Counts, Topology: n.shape.Size})
 	m.service = newServiceMetrics(n, m.registry)
 	return m
 }

@@ -65,6 +65,15 @@ type Node struct {
 	index    *index.Cache
 	models   *embedding.Registry
 
+	txns      *txns.Local
+	closed    *closed.Publisher
+	views     *views.Chooser
+	shape     *shape.Keeper
+	integrity *integrity.Keeper
+	queries   *queries.Server
+	backups   *backups.Service
+	tracer    *tracing.Tracer
+
 	outages  outages
 	lagging  atomic.Pointer[string] // why the replicas are not ready yet; nil before the first check
 	draining atomic.Bool
@@ -87,14 +96,6 @@ type servers struct {
 	client, peer         host.Server
 	ops                  *http.Server
 	health               *health.Server
-	txns                 *txns.Local
-	closed               *closed.Publisher
-	views                *views.Chooser
-	shape                *shape.Keeper
-	integrity            *integrity.Keeper
-	queries              *queries.Server
-	backups              *backups.Service
-	tracer               *tracing.Tracer
 	inProcess            *bufconn.Listener
 	inProcessOnce        sync.Once
 }
@@ -182,7 +183,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.storage.set.Store(n.groups)
-	n.servers.txns = txns.Start(forTxns{n}, n.logger)
+	n.txns = txns.Start(forTxns{n}, n.logger)
 	n.openViews()
 	n.openShape()
 	n.openSearch()
@@ -329,20 +330,20 @@ func (n *Node) run(ctx context.Context) {
 		return
 	}
 	n.tasks.Go(func() { n.catchUp(ctx) })
-	n.tasks.Go(func() { n.servers.closed.Run(ctx) })
+	n.tasks.Go(func() { n.closed.Run(ctx) })
 	n.tasks.Go(func() { n.runImports(ctx) })
 	n.tasks.Go(func() { n.runMembership(ctx) })
 	n.tasks.Go(func() { n.awaitReplicas(ctx) })
 	n.tasks.Go(func() { n.runPlacement(ctx) })
-	n.tasks.Go(func() { n.servers.backups.Run(ctx) })
+	n.tasks.Go(func() { n.backups.Run(ctx) })
 	n.tasks.Go(func() { n.runBalance(ctx) })
 	n.tasks.Go(func() { n.groups.Watch(ctx) })
 	n.tasks.Go(func() { n.meta.Watch(ctx, group.Bounds{}) })
 	n.tasks.Go(func() { n.meta.operators.Run(ctx) })
 	n.tasks.Go(func() { n.runReports(ctx) })
-	n.tasks.Go(func() { n.servers.integrity.Run(ctx) })
+	n.tasks.Go(func() { n.integrity.Run(ctx) })
 	n.tasks.Go(func() { n.runRetention(ctx) })
-	n.tasks.Go(func() { n.servers.shape.Run(ctx) })
+	n.tasks.Go(func() { n.shape.Run(ctx) })
 	for {
 		snap := n.meta.state.Snapshot()
 		n.founding.recordVersion(snap.Version())
@@ -417,8 +418,8 @@ func (n *Node) release() error {
 	if n.gossip != nil {
 		errs = append(errs, n.gossip.Close())
 	}
-	if n.servers.txns != nil {
-		n.servers.txns.Stop()
+	if n.txns != nil {
+		n.txns.Stop()
 	}
 	if n.index != nil {
 		n.index.Close()
@@ -439,7 +440,7 @@ func (n *Node) release() error {
 		errs = append(errs, n.security.audit.Close())
 	}
 	errs = append(errs, n.storage.close())
-	n.servers.tracer.Close()
+	n.tracer.Close()
 	for _, l := range []net.Listener{n.servers.clientL, n.servers.peerL, n.servers.opsL} {
 		if l != nil {
 			l.Close()

@@ -102,7 +102,7 @@ func (n *Node) carryStepHere(ctx context.Context, req *peerv1.CarryStepRequest) 
 		if err != nil {
 			return nil, err
 		}
-		return &peerv1.CarryStepResponse{}, n.servers.txns.Drain(ctx, o.Sources())
+		return &peerv1.CarryStepResponse{}, n.txns.Drain(ctx, o.Sources())
 	}
 	r := n.groups.Get(req.GetShardId())
 	if r == nil || r.LeaderTerm() == 0 {

@@ -22,8 +22,8 @@ const leastQueryMemory = 64 << 20
 // openQueries makes what answers questions. All of them together may hold a quarter of the node's
 // memory: the rest is for storage, caches, and what the collector has not freed yet.
 func (n *Node) openQueries() {
-	n.servers.queries = queries.NewServer(queries.Options{Cluster: forQueries{n}, Node: n.id(),
-		Txns:   n.servers.txns,
+	n.queries = queries.NewServer(queries.Options{Cluster: forQueries{n}, Node: n.id(),
+		Txns:   n.txns,
 		Logger: n.logger, Bounds: admission.BoundsFor(runtime.GOMAXPROCS(0)),
 		Memory: max(n.opts.MemoryLimit/4, leastQueryMemory), Slow: n.opts.SlowQuery})
 }
@@ -47,11 +47,11 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 		}
 		snap.Revisions = append(snap.Revisions, rev)
 	}
-	return &queries.Reading{Source: f.node.servers.shape.Over(src, view), Snapshot: snap,
+	return &queries.Reading{Source: f.node.shape.Over(src, view), Snapshot: snap,
 		Fork: func() (query.Source, func()) {
 			rows := f.node.newSource(view, false)
 			rows.shards, rows.priority = src.shards, src.priority
-			return f.node.servers.shape.Over(rows, view), rows.close
+			return f.node.shape.Over(rows, view), rows.close
 		},
 		Index: &searchBackend{src: src}, Cost: src.cost, Close: src.close,
 		Indexes: f.node.meta.state.Snapshot().Version() >= cluster.VersionIndexes,
@@ -64,7 +64,7 @@ func (f forQueries) RequireIndexes(ctx context.Context) error {
 }
 
 // Statistics implements queries.Cluster.
-func (f forQueries) Statistics() *statistics.Graph { return f.node.servers.shape.Statistics() }
+func (f forQueries) Statistics() *statistics.Graph { return f.node.shape.Statistics() }
 
 // Others implements queries.Cluster.
 func (f forQueries) Others() []string {

@@ -206,7 +206,7 @@ func testMemory(t *testing.T, nodes []*testNode) {
 	}
 	for i, n := range nodes { // the answer is there a moment before all is given back
 		eventually.True(t, fmt.Sprintf("node %d has lent nothing", i), func() bool {
-			return n.servers.queries.Counts().Memory == 0
+			return n.queries.Counts().Memory == 0
 		})
 	}
 }

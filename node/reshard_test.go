@@ -209,7 +209,7 @@ func TestReadAcrossSplit(t *testing.T) {
 	reshard(n, 1)
 	n.mustMutate(newTxn(0, setBalance(key, 2)))
 	n.wantBalance(key, 2)
-	if _, err := n.servers.txns.Latest(call(t), 1, []graph.VertexID{graph.IDOf(key)}); err == nil {
+	if _, err := n.txns.Latest(call(t), 1, []graph.VertexID{graph.IDOf(key)}); err == nil {
 		t.Error("a frozen shard answered a read without a timestamp")
 	}
 	if vs, err := lookUp(view); err != nil || vs[0].Kind == graph.KindNone {
@@ -289,7 +289,7 @@ func TestReshardSurvivesKills(t *testing.T) {
 		sources := shardIDs(victim)
 		if round%4 >= 2 { // a participant, the leader of a source if possible
 			rest := others(nodes, victim)
-			if victim = rest[0]; rest[1].servers.txns.Leads(sources[0]) {
+			if victim = rest[0]; rest[1].txns.Leads(sources[0]) {
 				victim = rest[1]
 			}
 		}

@@ -19,7 +19,7 @@ import (
 
 // viewForCaller makes the view that a read asks for, limited to what the caller may read.
 func (n *Node) viewForCaller(ctx context.Context, o *queryv1.ReadOptions) (*views.Read, error) {
-	choose := n.servers.views.For
+	choose := n.views.For
 	if o.GetAsOfCommit() != "" && !auth.From(ctx).ReadsAll() {
 		choose = n.readableCommit
 	}
@@ -45,7 +45,7 @@ func (n *Node) readableCommit(ctx context.Context, o *queryv1.ReadOptions) (*vie
 		}
 		one := proto.CloneOf(o)
 		one.AsOfRepo = r.Name
-		view, err := n.servers.views.For(ctx, one)
+		view, err := n.views.For(ctx, one)
 		if err == nil {
 			found, names = view, append(names, r.Name)
 		} else if failure == nil || graph.ReasonOf(err) != graph.ReasonNotIngested {
@@ -90,7 +90,7 @@ func (n *Node) viewFromPeer(ctx context.Context, v *peerv1.View) (graph.View, er
 	if view.Scope == nil {
 		return view, nil
 	}
-	read, err := n.servers.views.For(ctx, &queryv1.ReadOptions{AsOf: v.GetAt()})
+	read, err := n.views.For(ctx, &queryv1.ReadOptions{AsOf: v.GetAt()})
 	if err != nil {
 		return view, err
 	}

@@ -78,7 +78,7 @@ func TestSearchByNameMatchesReference(t *testing.T) {
 		}
 		src := n.newSource(view, false)
 		t.Cleanup(src.close)
-		rows, shared, all = src, n.servers.shape.Over(src, view), nil
+		rows, shared, all = src, n.shape.Over(src, view), nil
 		err = rows.Scan(call(t), &graph.ScanSpec{Index: graph.IndexKind,
 			Kinds: graph.NewKindSet(graph.Function, graph.Variable)},
 			func(page []graph.Vertex) error { all = append(all, page...); return nil })

@@ -37,7 +37,7 @@ func (n *Node) serve() {
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second,
 			PermitWithoutStream: true}),
 	}
-	common = append(common, n.servers.tracer.ServerOptions()...)
+	common = append(common, n.tracer.ServerOptions()...)
 	client := append([]grpc.ServerOption{grpc.StaticStreamWindowSize(transport.StreamWindow),
 		grpc.StaticConnWindowSize(transport.ConnWindow)}, common...)
 	if n.opts.Secure() {
@@ -45,25 +45,25 @@ func (n *Node) serve() {
 	}
 	n.servers.client = n.opts.Host.Server(host.Interceptors{Unary: n.unary, Stream: n.stream},
 		client...)
-	queryv1.RegisterQueryServiceServer(n.servers.client, n.servers.queries)
+	queryv1.RegisterQueryServiceServer(n.servers.client, n.queries)
 	queryv1.RegisterVertexServiceServer(n.servers.client, &vertexServer{node: n})
 	queryv1.RegisterConversationServiceServer(n.servers.client, &queries.Conversations{
-		Queries: n.servers.queries, Vertices: &vertexServer{node: n}, Around: n.around})
+		Queries: n.queries, Vertices: &vertexServer{node: n}, Around: n.around})
 	ingestv1.RegisterIngestServiceServer(n.servers.client, newIngestServer(n))
 	ingestv1.RegisterEmbeddingServiceServer(n.servers.client, &embeddingServer{node: n})
 	queryv1.RegisterSearchServiceServer(n.servers.client,
-		&queries.SearchServer{Queries: n.servers.queries})
+		&queries.SearchServer{Queries: n.queries})
 	queryv1.RegisterAnalysisServiceServer(n.servers.client,
-		&queries.AnalysisServer{Queries: n.servers.queries})
+		&queries.AnalysisServer{Queries: n.queries})
 	adminv1.RegisterAdminServiceServer(n.servers.client, &adminServer{node: n})
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})
-	adminv1.RegisterBackupServiceServer(n.servers.client, n.servers.backups)
+	adminv1.RegisterBackupServiceServer(n.servers.client, n.backups)
 	adminv1.RegisterAuthServiceServer(n.servers.client,
 		&auth.Server{Guard: n.security.guard, Propose: n.proposeMeta, Require: n.require})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
-	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.servers.txns))
+	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.txns))
 	n.servers.health = health.NewServer()
 	n.servers.health.SetServingStatus("", healthv1.HealthCheckResponse_NOT_SERVING)
 	healthv1.RegisterHealthServer(n.servers.client, n.servers.health)
@@ -77,9 +77,9 @@ func (n *Node) serve() {
 		host.Interceptors{Unary: n.fencedUnary, Stream: n.fencedStream}, peer...)
 	peerv1.RegisterPeerServiceServer(n.servers.peer, &peerServer{node: n})
 	peerv1.RegisterReplicaServiceServer(n.servers.peer, &replicaServer{node: n})
-	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.servers.queries})
+	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.queries})
 	peerv1.RegisterModelServiceServer(n.servers.peer, &embeddingServer{node: n})
-	peerv1.RegisterUploadServiceServer(n.servers.peer, n.servers.backups)
+	peerv1.RegisterUploadServiceServer(n.servers.peer, n.backups)
 	n.serveIntegrity()
 	n.trans.Register(n.servers.peer)
 

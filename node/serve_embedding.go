@@ -171,7 +171,7 @@ func (s *embeddingServer) ReadDocument(req *ingestv1.ReadDocumentRequest,
 	if err := s.node.requireSearch(ctx); err != nil {
 		return err
 	}
-	view, err := s.node.servers.views.At(ctx, graph.Timestamp(req.GetTimestamp()))
+	view, err := s.node.views.At(ctx, graph.Timestamp(req.GetTimestamp()))
 	if err != nil {
 		return err
 	}

@@ -96,7 +96,7 @@ func (s *ingestServer) Renew(ctx context.Context, req *ingestv1.RenewRequest) (
 func (s *ingestServer) Base(req *ingestv1.BaseRequest,
 	stream ingestv1.IngestService_BaseServer) error {
 	ctx := stream.Context()
-	view, err := s.node.servers.views.At(ctx, graph.Timestamp(req.GetTimestamp()))
+	view, err := s.node.views.At(ctx, graph.Timestamp(req.GetTimestamp()))
 	if err != nil {
 		return err
 	}

@@ -44,14 +44,14 @@ func (s *peerServer) Grant(ctx context.Context, req *peerv1.GrantRequest) (
 // Publish implements PeerService.
 func (s *peerServer) Publish(_ context.Context, req *peerv1.PublishRequest) (
 	*peerv1.PublishResponse, error) {
-	s.node.servers.closed.Learn(closedFromPeer(req))
+	s.node.closed.Learn(closedFromPeer(req))
 	return &peerv1.PublishResponse{}, nil
 }
 
 // AwaitClosed implements PeerService.
 func (s *peerServer) AwaitClosed(ctx context.Context, req *peerv1.AwaitClosedRequest) (
 	*peerv1.AwaitClosedResponse, error) {
-	err := s.node.servers.views.Await(ctx, graph.Timestamp(req.GetToken()))
+	err := s.node.views.Await(ctx, graph.Timestamp(req.GetToken()))
 	return &peerv1.AwaitClosedResponse{}, err
 }
 

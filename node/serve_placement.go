@@ -38,7 +38,7 @@ func (s *placementServer) GetPlacement(ctx context.Context, _ *adminv1.GetPlacem
 func (s *placementServer) report(ctx context.Context, survey *rebalance.Survey) *adminv1.Placement {
 	reasons, _ := s.node.troubles(ctx) // a missing leader is among the problems
 	out := survey.Report(reasons)
-	out.Problems = append(s.node.servers.backups.Problems(), out.Problems...)
+	out.Problems = append(s.node.backups.Problems(), out.Problems...)
 	if s.node.opts.RebalanceInterval <= 0 && len(out.GetSteps()) > 0 {
 		out.Problems = append(out.Problems, &adminv1.Problem{Text: "rebalancing is turned off",
 			Remedy: "set --rebalance-interval above 0 on every node"})

@@ -43,7 +43,7 @@ func (s *peerServer) RunFragment(req *peerv1.RunFragmentRequest,
 	}
 	defer r.close()
 	return reads.AnswerFragment(stream, func(ctx context.Context, reply func([]byte) error) error {
-		return s.node.servers.queries.RunFragment(ctx, r.source, req, reply)
+		return s.node.queries.RunFragment(ctx, r.source, req, reply)
 	})
 }
 
@@ -81,7 +81,7 @@ func (n *Node) openShard(ctx context.Context, req *peerv1.ReadRequest) (*served,
 		return nil, err
 	}
 	if req.GetView().GetStrong() {
-		r, err := n.servers.txns.Strong(ctx, id, view, req.GetView().GetTerm())
+		r, err := n.txns.Strong(ctx, id, view, req.GetView().GetTerm())
 		if err != nil {
 			return nil, err
 		}
@@ -93,5 +93,5 @@ func (n *Node) openShard(ctx context.Context, req *peerv1.ReadRequest) (*served,
 		return nil, err
 	}
 	rows := &reads.Source{Reader: r, Shard: id}
-	return &served{rows: r, view: view, source: n.servers.shape.OverShard(rows, id, state, view)}, nil
+	return &served{rows: r, view: view, source: n.shape.OverShard(rows, id, state, view)}, nil
 }

@@ -70,7 +70,7 @@ func (n *Node) verifyShard(ctx context.Context, d *cluster.Descriptor) *adminv1.
 func (n *Node) verifyAt(ctx context.Context, at string, req *peerv1.VerifyRequest) (
 	*peerv1.VerifyResponse, error) {
 	if at == n.id() {
-		return n.servers.integrity.Verify(ctx, req)
+		return n.integrity.Verify(ctx, req)
 	}
 	conn, err := n.peers.conn(at)
 	if err != nil {

@@ -60,7 +60,7 @@ func (s *vertexServer) GetVertices(req *queryv1.GetVerticesRequest,
 	for i, key := range req.GetKeys() {
 		r.ids[i] = graph.IDOf(key)
 		d := m.ShardOf(r.ids[i].Slot())
-		if d != nil && strong && graph.IsMade(key) && s.node.servers.txns.Leads(d.ID) {
+		if d != nil && strong && graph.IsMade(key) && s.node.txns.Leads(d.ID) {
 			led[d.ID] = append(led[d.ID], i)
 		} else {
 			rest = append(rest, i)
@@ -104,7 +104,7 @@ func (r *vertexRead) latest(ctx context.Context, shard uint64, part []int,
 	o *queryv1.ReadOptions) {
 	soon, cancel := context.WithTimeout(ctx, vertexGrace)
 	defer cancel()
-	got, err := r.node.servers.txns.Latest(soon, shard, pick(r.ids, part))
+	got, err := r.node.txns.Latest(soon, shard, pick(r.ids, part))
 	if err != nil {
 		r.atView(ctx, part, o)
 		return
@@ -123,7 +123,7 @@ func (r *vertexRead) atView(ctx context.Context, part []int, o *queryv1.ReadOpti
 	}
 	m := r.node.meta.state.Snapshot().Map()
 	shards := map[uint64][]int{}
-	for n, known := range r.node.servers.shape.Remembered(view, pick(r.ids, part)) {
+	for n, known := range r.node.shape.Remembered(view, pick(r.ids, part)) {
 		i := part[n]
 		if known != nil {
 			r.answers <- r.answer(i, known, view.At, view.ViewInfo)
@@ -161,7 +161,7 @@ func (r *vertexRead) shard(ctx context.Context, view *views.Read, part []int) {
 func (r *vertexRead) read(ctx context.Context, view *views.Read, part []int) error {
 	src := r.node.newSource(view, false)
 	defer src.close()
-	vs, err := r.node.servers.shape.Over(src, view).Lookup(ctx, pick(r.ids, part), true)
+	vs, err := r.node.shape.Over(src, view).Lookup(ctx, pick(r.ids, part), true)
 	if err != nil {
 		return err
 	}

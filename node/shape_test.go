@@ -67,8 +67,8 @@ func TestTopologyChangesNothing(t *testing.T) {
 	}
 	eventually.Nil(t, "the topology is built", func() error {
 		view, err := n.viewFor(call(t), nil)
-		if err == nil && !walks(n.servers.shape.Over(n.newSource(view, false), view)) {
-			size, _ := n.servers.shape.Size()
+		if err == nil && !walks(n.shape.Over(n.newSource(view, false), view)) {
+			size, _ := n.shape.Size()
 			err = fmt.Errorf("it has %d bytes", size)
 		}
 		return err
@@ -107,7 +107,7 @@ func compareShape(t *testing.T, n *testNode) {
 	rows := n.newSource(view, false)
 	defer rows.close()
 	snap := &query.Snapshot{Timestamp: view.At}
-	with := &query.Env{Source: n.servers.shape.Over(rows, view), Snapshot: snap}
+	with := &query.Env{Source: n.shape.Over(rows, view), Snapshot: snap}
 	without := &query.Env{Source: rows, Snapshot: snap}
 	for _, text := range []string{
 		"MATCH (:Function {name: 'F1'})<-[:CALLS]-(m) RETURN m.name",

@@ -303,7 +303,7 @@ func (s *source) openReader(ctx context.Context, d *cluster.Descriptor, trust bo
 	reads.Reader, error) {
 	need := s.view.MinAppliedOf(d.ID)
 	if s.view.By != views.Any {
-		index, known := s.node.servers.views.Closed.Needs(d.ID, s.view.At)
+		index, known := s.node.views.Closed.Needs(d.ID, s.view.At)
 		if s.view.By == views.Leaders || !known {
 			return s.node.routes.troubles.Try(reads.Way{Shard: d.ID, Leader: true},
 				func() (reads.Reader, error) { return s.strongReader(ctx, d) })

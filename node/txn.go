@@ -32,7 +32,7 @@ func (f forTxns) DrawMany(ctx context.Context, n int) (graph.Timestamp, error) {
 // Claim implements txns.Claimer.
 func (f forTxns) Claim(ctx context.Context, at graph.Timestamp, part *graph.TxnPart) (
 	graph.Timestamp, error) {
-	return f.node.servers.queries.Claim(ctx, at, part)
+	return f.node.queries.Claim(ctx, at, part)
 }
 
 // Room implements txns.Bulk.
@@ -113,7 +113,7 @@ func (n *Node) transactHere(ctx context.Context, req *peerv1.TransactRequest) (
 			return nil, err
 		}
 	}
-	return n.servers.txns.Step(ctx, req)
+	return n.txns.Step(ctx, req)
 }
 
 // strongReader returns a reader of a shard through its leader, confirmed after the view was made.
@@ -126,7 +126,7 @@ func (s *source) strongReader(ctx context.Context, d *cluster.Descriptor) (reads
 		defer cancel()
 	}
 	if planted.On(planted.StaleLeader) {
-		if r, err := s.node.servers.txns.Strong(ctx, d.ID, s.view.View(), 0); err == nil {
+		if r, err := s.node.txns.Strong(ctx, d.ID, s.view.View(), 0); err == nil {
 			return r, nil
 		}
 	}
@@ -135,7 +135,7 @@ func (s *source) strongReader(ctx context.Context, d *cluster.Descriptor) (reads
 		soon, cancel := context.WithTimeout(ctx, confirmWithin)
 		defer cancel()
 		if node == s.node.id() {
-			r, err = s.node.servers.txns.Strong(soon, d.ID, s.view.View(), 0)
+			r, err = s.node.txns.Strong(soon, d.ID, s.view.View(), 0)
 		} else {
 			r, err = s.remoteReader(soon, node, d, s.view.MinAppliedOf(d.ID), true)
 		}
