@@ -200,3 +200,9 @@ func (m Map) String() string {
 	}
 	return b.String()
 }
+
+// ErrMoved says that a shard was replaced. The request has to be routed by the current map.
+func ErrMoved(shard uint64) error {
+	return graph.Errorf("node.route", graph.KindUnavailable, "shard %d was split or merged", shard).
+		WithReason(graph.ReasonShardMoved).WithRemedy("try again")
+}

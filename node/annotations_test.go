@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/shape"
 	"github.com/codegraphdb/codegraph/query"
 )
@@ -42,8 +43,8 @@ func TestLabelQuerySkipsAnnotations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		source := n.newSource(view, false)
-		defer source.close()
+		source := n.reads.Open(view, reads.Options{})
+		defer source.Close()
 		scans := &annotationScans{Rows: source}
 		env.Source = n.shape.Over(scans, view)
 		if got := sortedRows(t, env, text); view.At >= latest.Snapshot.Timestamp &&

@@ -15,6 +15,7 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/query"
 )
 
@@ -72,11 +73,11 @@ func envOf(t testing.TB, n *testNode, topology bool) *query.Env {
 		t.Fatal(err)
 	}
 	open := func() (query.Source, func()) {
-		rows := n.newSource(view, false)
+		rows := n.reads.Open(view, reads.Options{})
 		if topology {
-			return n.shape.Over(rows, view), rows.close
+			return n.shape.Over(rows, view), rows.Close
 		}
-		return rows, rows.close
+		return rows, rows.Close
 	}
 	src, closeSource := open()
 	t.Cleanup(closeSource)

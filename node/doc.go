@@ -17,11 +17,11 @@
 // The life of a read:
 //
 //	queries.Server.ask      lets it in and lists it (node/queries); forQueries.Open makes the view
-//	views.Chooser           chooses the timestamp, newSource binds to it
+//	views.Chooser           chooses the timestamp, reads.Router.Open binds to it
 //	query.Env               resolves, plans and runs (package query), asking the source in batches
-//	source.scatter          groups ids by shard and asks the shards side by side
-//	source.Send             has other nodes run the first steps of the plan on their shards
-//	source.openReader       the own replica if it has applied what the view needs, else another's,
+//	reads.Fanout.scatter    groups ids by shard and asks the shards side by side
+//	reads.Fanout.Send       has other nodes run the first steps of the plan on their shards
+//	reads.Fanout.openReader the own replica if it has applied what the view needs, else another's,
 //	                        the leader's where the timestamp is not closed yet
 //	shard.View              rows visible at the view (package shard)
 //	question.trailer        says how complete the answer is

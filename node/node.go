@@ -27,6 +27,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/operators"
 	"github.com/codegraphdb/codegraph/node/oracle"
 	"github.com/codegraphdb/codegraph/node/queries"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/settings"
 	"github.com/codegraphdb/codegraph/node/shape"
 	"github.com/codegraphdb/codegraph/node/tracing"
@@ -64,6 +65,8 @@ type Node struct {
 	servers  servers
 	index    *index.Cache
 	models   *embedding.Registry
+	reads    *reads.Router
+	search   *reads.Search
 
 	txns      *txns.Local
 	closed    *closed.Publisher
@@ -185,6 +188,7 @@ func (n *Node) open() (err error) {
 	n.storage.set.Store(n.groups)
 	n.txns = txns.Start(forTxns{n}, n.logger)
 	n.openViews()
+	n.reads = reads.NewRouter(n.id(), forReads{n})
 	n.openShape()
 	n.openSearch()
 	n.openIntegrity()

@@ -10,6 +10,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
 	"github.com/codegraphdb/codegraph/node/queries"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/query"
 )
 
@@ -34,8 +35,8 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 	if err != nil {
 		return nil, err
 	}
-	src := f.node.newSource(view, o.GetAllowPartial())
-	src.priority = o.GetPriority()
+	src := f.node.reads.Open(view, reads.Options{Partial: o.GetAllowPartial(),
+		Priority: o.GetPriority()})
 	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable}
 	for _, r := range view.Revisions() {
 		rev := query.Revision{Repo: r.Repo, Name: r.Name,
@@ -49,11 +50,10 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 	}
 	return &queries.Reading{Source: f.node.shape.Over(src, view), Snapshot: snap,
 		Fork: func() (query.Source, func()) {
-			rows := f.node.newSource(view, false)
-			rows.shards, rows.priority = src.shards, src.priority
-			return f.node.shape.Over(rows, view), rows.close
+			rows := src.Fork()
+			return f.node.shape.Over(rows, view), rows.Close
 		},
-		Index: &searchBackend{src: src}, Cost: src.cost, Close: src.close,
+		Index: f.node.search.Backend(src), Cost: src.Cost, Close: src.Close,
 		Indexes: f.node.meta.state.Snapshot().Version() >= cluster.VersionIndexes,
 		Late:    func() []*queryv1.LateShard { return f.node.late(view.Late) }}, nil
 }

@@ -65,12 +65,6 @@ func (f forTxns) Held(shards []uint64) <-chan struct{} {
 	return nil
 }
 
-// errMoved says that a shard was replaced. The request has to be routed by the current map.
-func errMoved(shard uint64) error {
-	return graph.Errorf("node.route", graph.KindUnavailable, "shard %d was split or merged", shard).
-		WithReason(graph.ReasonShardMoved).WithRemedy("try again")
-}
-
 // findShard returns a shard that has replicas. The caller may have seen a newer map than this node.
 func (n *Node) findShard(ctx context.Context, id uint64) (*cluster.Descriptor, error) {
 	for caughtUp := false; ; caughtUp = true {
@@ -79,7 +73,7 @@ func (n *Node) findShard(ctx context.Context, id uint64) (*cluster.Descriptor, e
 		case d != nil:
 			return d, nil
 		case m.Replaced(id):
-			return nil, errMoved(id)
+			return nil, cluster.ErrMoved(id)
 		case caughtUp:
 			return nil, graph.Errorf("node.route", graph.KindNotFound, "there is no shard %d", id)
 		}

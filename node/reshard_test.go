@@ -18,6 +18,7 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/views"
 )
 
@@ -201,9 +202,8 @@ func TestReadAcrossSplit(t *testing.T) {
 	}
 	stale := n.meta.state.Snapshot().Map()
 	lookUp := func(view *views.Read) ([]graph.Vertex, error) {
-		src := n.newSource(view, false)
-		defer src.close()
-		src.shards = stale
+		src := n.reads.Open(view, reads.Options{Shards: stale})
+		defer src.Close()
 		return src.Lookup(call(t), []graph.VertexID{graph.IDOf(key)}, false)
 	}
 	reshard(n, 1)

@@ -18,7 +18,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/group"
-	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/shard"
 )
 
@@ -26,8 +25,6 @@ import (
 type routes struct {
 	mu     sync.Mutex
 	leader map[uint64]string // group -> node; 0 is the meta group
-
-	troubles reads.Troubles
 }
 
 func (r *routes) get(id uint64) string {
@@ -99,7 +96,7 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 		}
 		searching := graph.IsKind(err, graph.KindNotLeader) && tries <= 2*len(members)
 		if !searching && n.meta.state.Snapshot().Map().Replaced(id) {
-			return errMoved(id)
+			return cluster.ErrMoved(id)
 		}
 		var nl *group.NotLeaderError
 		hint = ""
@@ -147,27 +144,6 @@ func (n *Node) leaderGuess(id uint64) string {
 	return n.routes.get(id)
 }
 
-// readOrder lists the other nodes with a replica of a shard: the leader first, then those that
-// gossip knows to be alive, last those that did not answer a moment ago.
-func (n *Node) readOrder(d *cluster.Descriptor) []string {
-	leader := n.leaderGuess(d.ID)
-	var first, alive, rest []string
-	for _, r := range d.Replicas {
-		switch {
-		case r.Node == n.id():
-		case n.routes.troubles.Avoided(r.Node):
-			rest = append(rest, r.Node)
-		case r.Node == leader:
-			first = append(first, r.Node)
-		case n.alive(r.Node):
-			alive = append(alive, r.Node)
-		default:
-			rest = append(rest, r.Node)
-		}
-	}
-	return append(append(first, alive...), rest...)
-}
-
 // writeShard proposes a command to a shard through its leader, wherever that is.
 func (n *Node) writeShard(ctx context.Context, req *peerv1.WriteShardRequest) (uint64, error) {
 	d, err := n.findShard(ctx, req.GetShardId())
@@ -175,7 +151,7 @@ func (n *Node) writeShard(ctx context.Context, req *peerv1.WriteShardRequest) (u
 		return 0, err
 	}
 	if n.meta.state.Snapshot().Map().Replaced(d.ID) {
-		return 0, errMoved(d.ID)
+		return 0, cluster.ErrMoved(d.ID)
 	}
 	var index uint64
 	err = n.toLeader(ctx, d.ID, d.Nodes(), func(ctx context.Context, node string) error {

@@ -108,23 +108,8 @@ func (n *Node) bindScope(ctx context.Context, scope *graph.Scope, view *cluster.
 	scope.RepoOf = n.security.owners.RepoOf
 	return n.security.owners.Load(ctx, revisions,
 		func(ctx context.Context, repo graph.RepoID) ([]graph.OwnerID, error) {
-			return n.listOwners(ctx, view, repo)
+			src := n.reads.Open(&views.Read{ViewInfo: view}, reads.Options{})
+			defer src.Close()
+			return src.OwnerIDs(ctx, repo)
 		})
-}
-
-func (n *Node) listOwners(ctx context.Context, view *cluster.ViewInfo, repo graph.RepoID) (
-	all []graph.OwnerID, err error) {
-	src := n.newSource(&views.Read{ViewInfo: view}, false)
-	defer src.close()
-	for i := range src.shards.Shards {
-		err := src.on(ctx, &src.shards.Shards[i], func(r *reads.Source) error {
-			owners, err := reads.OwnerIDs(ctx, r.Reader, repo)
-			all = append(all, owners...)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
 }

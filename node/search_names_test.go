@@ -10,6 +10,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/query"
 )
 
@@ -76,8 +77,8 @@ func TestSearchByNameMatchesReference(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		src := n.newSource(view, false)
-		t.Cleanup(src.close)
+		src := n.reads.Open(view, reads.Options{})
+		t.Cleanup(src.Close)
 		rows, shared, all = src, n.shape.Over(src, view), nil
 		err = rows.Scan(call(t), &graph.ScanSpec{Index: graph.IndexKind,
 			Kinds: graph.NewKindSet(graph.Function, graph.Variable)},

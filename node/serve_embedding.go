@@ -12,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/document"
 	"github.com/codegraphdb/codegraph/node/embedding"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/query/search"
 )
@@ -179,8 +180,9 @@ func (s *embeddingServer) ReadDocument(req *ingestv1.ReadDocumentRequest,
 	if err != nil {
 		return err
 	}
-	backend := &searchBackend{src: s.node.newSource(read, false)}
-	defer backend.src.close()
+	src := s.node.reads.Open(read, reads.Options{})
+	defer src.Close()
+	backend := s.node.search.Backend(src)
 	ref := document.Ref{Slot: graph.Slot(req.GetOwner().GetSlot()),
 		Owner: graph.OwnerID(req.GetOwner().GetId())}
 	for _, section := range document.Sections() {

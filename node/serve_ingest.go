@@ -13,8 +13,8 @@ import (
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/views"
-	"github.com/codegraphdb/codegraph/shard"
 )
 
 // ingestServer serves the import protocol. It holds no state of an import: any node can take the
@@ -100,8 +100,8 @@ func (s *ingestServer) Base(req *ingestv1.BaseRequest,
 	if err != nil {
 		return err
 	}
-	src := s.node.newSource(&views.Read{ViewInfo: view}, false)
-	defer src.close()
+	src := s.node.reads.Open(&views.Read{ViewInfo: view}, reads.Options{})
+	defer src.Close()
 	repo := graph.RepoID(req.GetRepoId())
 	send := func(rows []graph.Row) error {
 		resp := &ingestv1.BaseResponse{}
@@ -114,7 +114,7 @@ func (s *ingestServer) Base(req *ingestv1.BaseRequest,
 		return src.Owners(ctx, repo, send)
 	}
 	for _, o := range req.GetOwners() {
-		if err := src.owner(ctx, repo, graph.OwnerRef{Owner: graph.OwnerID(o.GetId()),
+		if err := src.Owner(ctx, repo, graph.OwnerRef{Owner: graph.OwnerID(o.GetId()),
 			Home: graph.Slot(o.GetSlot())}, send); err != nil {
 			return err
 		}
@@ -212,21 +212,17 @@ func (n *Node) checkSeals(ctx context.Context, seals []cluster.ShardIndex) error
 	slices.SortFunc(view.MinApplied, func(a, b cluster.ShardIndex) int {
 		return cmp.Compare(a.Shard, b.Shard)
 	})
-	src := n.newSource(&views.Read{ViewInfo: view}, false)
-	defer src.close()
+	shards := n.meta.state.Snapshot().Map()
+	src := n.reads.Open(&views.Read{ViewInfo: view}, reads.Options{Shards: shards})
+	defer src.Close()
 	g, ctx := errgroup.WithContext(ctx) // a replica may wait for the next heartbeat
 	for _, seal := range seals {
 		g.Go(func() error {
-			d := src.shards.Shard(seal.Shard)
+			d := shards.Shard(seal.Shard)
 			if d == nil {
 				return graph.Errorf("ingest.Commit", graph.KindInvalid, "there is no shard %d", seal.Shard)
 			}
-			// Not src.reader: a shard that does not have an absurd index yet is no shard in trouble.
-			r, err := src.anyReader(ctx, d, seal.Index)
-			if v, own := r.(*shard.View); own {
-				v.Close()
-			}
-			if err != nil {
+			if err := src.AwaitApplied(ctx, d, seal.Index); err != nil {
 				return graph.Errorf("ingest.Commit", graph.KindUnavailable,
 					"shard %d: no replica has the seal at index %d: %w", seal.Shard, seal.Index, err)
 			}

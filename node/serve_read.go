@@ -20,7 +20,7 @@ func (s *peerServer) Read(ctx context.Context, req *peerv1.ReadRequest) (
 	}
 	defer r.close()
 	if req.GetSearch() != nil {
-		return s.node.serveSearch(ctx, r, req)
+		return s.node.search.Serve(ctx, r.rows, r.view, req)
 	}
 	resp, err := reads.Answer(ctx, r.rows, r.source, req)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/queries"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/txns"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/node/wire"
@@ -104,7 +105,7 @@ func (r *vertexRead) latest(ctx context.Context, shard uint64, part []int,
 	o *queryv1.ReadOptions) {
 	soon, cancel := context.WithTimeout(ctx, vertexGrace)
 	defer cancel()
-	got, err := r.node.txns.Latest(soon, shard, pick(r.ids, part))
+	got, err := r.node.txns.Latest(soon, shard, reads.Pick(r.ids, part))
 	if err != nil {
 		r.atView(ctx, part, o)
 		return
@@ -123,7 +124,7 @@ func (r *vertexRead) atView(ctx context.Context, part []int, o *queryv1.ReadOpti
 	}
 	m := r.node.meta.state.Snapshot().Map()
 	shards := map[uint64][]int{}
-	for n, known := range r.node.shape.Remembered(view, pick(r.ids, part)) {
+	for n, known := range r.node.shape.Remembered(view, reads.Pick(r.ids, part)) {
 		i := part[n]
 		if known != nil {
 			r.answers <- r.answer(i, known, view.At, view.ViewInfo)
@@ -159,9 +160,9 @@ func (r *vertexRead) shard(ctx context.Context, view *views.Read, part []int) {
 
 // read reads vertices of a shard and answers for all of them, or for none and returns why.
 func (r *vertexRead) read(ctx context.Context, view *views.Read, part []int) error {
-	src := r.node.newSource(view, false)
-	defer src.close()
-	vs, err := r.node.shape.Over(src, view).Lookup(ctx, pick(r.ids, part), true)
+	src := r.node.reads.Open(view, reads.Options{})
+	defer src.Close()
+	vs, err := r.node.shape.Over(src, view).Lookup(ctx, reads.Pick(r.ids, part), true)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
+	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/query"
 )
 
@@ -67,7 +68,7 @@ func TestTopologyChangesNothing(t *testing.T) {
 	}
 	eventually.Nil(t, "the topology is built", func() error {
 		view, err := n.viewFor(call(t), nil)
-		if err == nil && !walks(n.shape.Over(n.newSource(view, false), view)) {
+		if err == nil && !walks(n.shape.Over(n.reads.Open(view, reads.Options{}), view)) {
 			size, _ := n.shape.Size()
 			err = fmt.Errorf("it has %d bytes", size)
 		}
@@ -104,8 +105,8 @@ func compareShape(t *testing.T, n *testNode) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := n.newSource(view, false)
-	defer rows.close()
+	rows := n.reads.Open(view, reads.Options{})
+	defer rows.Close()
 	snap := &query.Snapshot{Timestamp: view.At}
 	with := &query.Env{Source: n.shape.Over(rows, view), Snapshot: snap}
 	without := &query.Env{Source: rows, Snapshot: snap}

@@ -2,15 +2,10 @@ package node
 
 import (
 	"context"
-	"slices"
-	"time"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/internal/planted"
-	"github.com/codegraphdb/codegraph/node/closed"
-	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/txns"
 )
 
@@ -114,40 +109,4 @@ func (n *Node) transactHere(ctx context.Context, req *peerv1.TransactRequest) (
 		}
 	}
 	return n.txns.Step(ctx, req)
-}
-
-// strongReader returns a reader of a shard through its leader, confirmed after the view was made.
-// A shard that the view did not wait for gets little time.
-func (s *source) strongReader(ctx context.Context, d *cluster.Descriptor) (reads.Reader, error) {
-	late := slices.IndexFunc(s.view.Late, func(l closed.Late) bool { return l.Shard == d.ID })
-	if late >= 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, 2*confirmWithin)
-		defer cancel()
-	}
-	if planted.On(planted.StaleLeader) {
-		if r, err := s.node.txns.Strong(ctx, d.ID, s.view.View(), 0); err == nil {
-			return r, nil
-		}
-	}
-	var r reads.Reader
-	err := s.node.toLeaderOf(ctx, d.ID, func(ctx context.Context, node string) (err error) {
-		soon, cancel := context.WithTimeout(ctx, confirmWithin)
-		defer cancel()
-		if node == s.node.id() {
-			r, err = s.node.txns.Strong(soon, d.ID, s.view.View(), 0)
-		} else {
-			r, err = s.remoteReader(soon, node, d, s.view.MinAppliedOf(d.ID), true)
-		}
-		if cutShort(err, soon, ctx) { // it may lead no more: ask again
-			err = graph.Errorf("node.read", graph.KindUnavailable,
-				"shard %d: node %s does not confirm that it leads: %w", d.ID, node, err)
-		}
-		return err
-	})
-	if err != nil && late >= 0 {
-		err = graph.Errorf("node.read", graph.KindUnavailable, "shard %d has not responded for %s: %w",
-			d.ID, s.view.Late[late].Age.Round(time.Second), err)
-	}
-	return r, err
 }

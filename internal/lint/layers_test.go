@@ -120,7 +120,8 @@ const layers = `
 3 | graph shard txn api api/... node/wire < node/txns
 3 | graph txn                             < node/closed
 3 | graph cluster api/... node/oracle node/closed < node/views
-3 | graph graph/wire api/... query internal/shardsearch < node/reads
+3 | graph graph/wire api/... query internal/shardsearch cluster shard shard/index node/closed
+    node/views < node/reads
 3 | graph graph/statistics api/... cluster query shard shard/mvcc shard/topology node/views
     < node/shape
 3 | graph query query/parse query/temporal query/value api/... query/analysis < node/wire

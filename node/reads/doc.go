@@ -1,6 +1,9 @@
-// Package reads is both ends of a read of one shard that another node serves: the reader that asks,
-// and the answer; Source offers any reader to a query. It knows neither which node is asked nor how
-// a replica is opened.
+// Package reads is the read path between a query and the shards.
+//
+// A Fanout is a query.Source over all shards at one view. It reads each shard from the local
+// replica or from another node, and fails over between replicas. It reaches the node only through
+// Cluster. Remote and Answer are the two ends of a read that another node serves, and Source offers
+// one shard's reader to a query.
 //
 // Invariants:
 //

@@ -1,4 +1,4 @@
-package node
+package reads
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/views"
 	"github.com/codegraphdb/codegraph/query"
 )
@@ -17,15 +16,15 @@ const sideBySide = 8
 
 // elsewhere tells whether a shard is going to be read on another node. It is a guess, on which only
 // speed depends.
-func (s *source) elsewhere(id uint64) bool {
+func (s *Fanout) elsewhere(id uint64) bool {
 	if s.view.By == views.Leaders {
-		return s.node.leaderGuess(id) != s.node.id()
+		return s.router.cluster.Leader(id) != s.router.self
 	}
-	return s.node.ownReplica(id) == nil
+	return s.router.cluster.Replica(id) == nil
 }
 
 // Shards implements query.Sharded.
-func (s *source) Shards() []query.Shard {
+func (s *Fanout) Shards() []query.Shard {
 	out := make([]query.Shard, len(s.shards.Shards))
 	for i := range out {
 		id := s.shards.Shards[i].ID
@@ -35,10 +34,10 @@ func (s *source) Shards() []query.Shard {
 }
 
 // Send implements query.Sharded.
-func (s *source) Send(ctx context.Context, id uint64, fragment []byte) query.Replies {
-	return reads.Start(ctx, func(ctx context.Context, reply func([]byte) error) error {
-		return s.on(ctx, s.shards.Shard(id), func(r *reads.Source) error {
-			if remote, ok := r.Reader.(*reads.Remote); ok {
+func (s *Fanout) Send(ctx context.Context, id uint64, fragment []byte) query.Replies {
+	return Start(ctx, func(ctx context.Context, reply func([]byte) error) error {
+		return s.on(ctx, s.shards.Shard(id), func(r *Source) error {
+			if remote, ok := r.Reader.(*Remote); ok {
 				return remote.RunFragment(ctx, fragment, s.priority, reply)
 			}
 			// A reader of our own serves one goroutine: that of the query.
@@ -48,13 +47,13 @@ func (s *source) Send(ctx context.Context, id uint64, fragment []byte) query.Rep
 }
 
 // Scan implements query.Source.
-func (s *source) Scan(ctx context.Context, spec *graph.ScanSpec,
+func (s *Fanout) Scan(ctx context.Context, spec *graph.ScanSpec,
 	yield func([]graph.Vertex) error) error {
 	return s.ScanBeside(ctx, spec, nil, yield)
 }
 
 // ScanBeside implements shape.Rows: shard after shard, in the order of their slots.
-func (s *source) ScanBeside(ctx context.Context, spec *graph.ScanSpec,
+func (s *Fanout) ScanBeside(ctx context.Context, spec *graph.ScanSpec,
 	instead func(shard uint64) (bool, error), yield func([]graph.Vertex) error) error {
 	shards := s.shards.Shards
 	if spec.Shard != 0 {
@@ -79,9 +78,9 @@ func (s *source) ScanBeside(ctx context.Context, spec *graph.ScanSpec,
 }
 
 // beginScans reads the first pages of other nodes side by side, where that is probably all.
-func (s *source) beginScans(ctx context.Context, shards []cluster.Descriptor,
-	spec *graph.ScanSpec) ([]reads.Scan, []error) {
-	scans, errs := make([]reads.Scan, len(shards)), make([]error, len(shards))
+func (s *Fanout) beginScans(ctx context.Context, shards []cluster.Descriptor,
+	spec *graph.ScanSpec) ([]Scan, []error) {
+	scans, errs := make([]Scan, len(shards)), make([]error, len(shards))
 	var all sync.WaitGroup
 	for i := range shards {
 		if scans[i].Spec = *spec; spec.Index != graph.IndexKind && s.elsewhere(shards[i].ID) {
@@ -92,7 +91,7 @@ func (s *source) beginScans(ctx context.Context, shards []cluster.Descriptor,
 	return scans, errs
 }
 
-func (s *source) readPage(ctx context.Context, d *cluster.Descriptor, scan *reads.Scan) error {
+func (s *Fanout) readPage(ctx context.Context, d *cluster.Descriptor, scan *Scan) error {
 	scan.End() // so it stays if the shard is left out of a partial answer
-	return s.on(ctx, d, func(r *reads.Source) error { return scan.Read(ctx, r) })
+	return s.on(ctx, d, func(r *Source) error { return scan.Read(ctx, r) })
 }
