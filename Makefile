@@ -71,12 +71,12 @@ test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes m
 
 .PHONY: e2e-rebalance
 e2e-rebalance: build ## grow, damage and shrink a real cluster under load (also in test-integration)
-	CODEGRAPH_BIN='$(CURDIR)/bin' go test -count=1 -v -run '^TestRebalance$$' ./chaos
+	CODEGRAPH_BIN='$(CURDIR)/bin' go test -count=1 -v -run '^TestRebalance$$' ./e2e
 
 .PHONY: e2e-backup
 e2e-backup: build ## back up to a real S3 server under load and faults, and restore
 	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-s3.sh go test -tags s3server -count=1 -run 'S3$$' \
-		./backup/store ./chaos
+		./backup/store ./e2e
 
 .PHONY: e2e-upgrade
 e2e-upgrade: build ## roll from the previous release and back under load, and reject bad releases
@@ -94,7 +94,7 @@ test-deploy: build ## check the chart, alerts, dashboards, Compose, Terraform an
 .PHONY: e2e-security
 e2e-security: build ## check isolation, rotation and revocation on real clusters, and a planted leak
 	go build -tags 'grpcnotrace chaosbug' -o bin/chaosbug/ ./cmd/codegraphd
-	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./chaos
+	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./e2e
 
 .PHONY: e2e-gateway
 e2e-gateway: build $(CONSOLE_PACKAGES) ## test HTTP, MCP and the console with real clients and Chromium

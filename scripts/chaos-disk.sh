@@ -38,13 +38,13 @@ text=$(unshare --mount mount -o loop "$dir/image" "$dir/mnt" 2>&1) ||
 	fail "loop devices cannot be mounted here: $text" \
 		"run it on a machine or in a container that may mount (CAP_SYS_ADMIN, /dev/loop-control)"
 
-go test -c -tags chaosroot -o "$dir/chaos.test" ./chaos
+go test -c -tags chaosroot -o "$dir/e2e.test" ./e2e
 # Each dies with the one that started it: setpriv and unshare with this script, the test with
 # unshare, the nodes with the test, which is the first process of its namespace.
 cd chaos
 FIGURES=$dir/figures TMPDIR=$dir setpriv --pdeathsig KILL \
 	unshare --mount --pid --fork --kill-child --mount-proc \
-	"$dir/chaos.test" -test.run "^TestFullDisk\$${RUN:-}" -test.v -test.timeout 660s &
+	"$dir/e2e.test" -test.run "^TestFullDisk\$${RUN:-}" -test.v -test.timeout 660s &
 child=$!
 code=0
 wait "$child" || code=$?

@@ -7,11 +7,11 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 # Suites that run whole clusters in real time.
-INTEGRATION='^\./(chaos|node|internal/(localcluster|manual))$'
+INTEGRATION='^\./(e2e|node|internal/(localcluster|manual))$'
 # The slow tests of ./ingest, which compare incremental with clean ingests, are integration tests too.
 DRIFT='^TestDrift(Planted|Renames)?$'
 # The race detector adds nothing to packages that only start binaries or read files.
-NO_RACE='^\./(cmd/.*|bench|chaos|internal/(lint|localcluster|manual|notices|refdoc|schemadoc))$'
+NO_RACE='^\./(cmd/.*|bench|e2e|internal/(lint|localcluster|manual|notices|refdoc|schemadoc))$'
 
 suite=${1:?quick, integration or race}
 shift

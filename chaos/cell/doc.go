@@ -21,4 +21,5 @@
 //	CE5  Cells that run side by side share the machine and nothing else. Each verdict is kept as soon
 //	     as it is there; whoever is cut off loses the runs under way only.
 //	CE6  A planted bug counts as caught only if the checker that it is there for finds it.
+//	CE7  In the kill and wipe cells of W7 and W10, no read or ingest fails while one node is down.
 package cell

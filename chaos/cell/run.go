@@ -122,6 +122,9 @@ func (r *run) head() history.Head {
 	for _, p := range r.probes {
 		cfg.Shards = append(cfg.Shards, p.shard)
 	}
+	if nemesis.OnlyKills(r.opts.Nemesis) && r.work.Checkers() == "revision" {
+		cfg.Uninterrupted = []string{check.RevisionRead, check.RevisionPublish}
+	}
 	if w, ok := r.work.(workload.Configured); ok {
 		w.Configure(&cfg)
 	}

@@ -12,6 +12,7 @@ import (
 // Availability measures, with the probes of an open-loop prober, in which spans each shard served
 // nobody: from one success to the next, where that is longer than Config.ProbeGap. A probe that
 // was due and not sent counts as one that failed, so a stalled prober cannot hide an outage.
+// It also requires the operations of Config.Uninterrupted to succeed.
 func Availability() Checker { return fold{"availability", checkAvailability} }
 
 func checkAvailability(f *finding, h *history.History, cfg Config) {
@@ -47,6 +48,7 @@ func checkAvailability(f *finding, h *history.History, cfg Config) {
 	share("available_percent", good, f.Checked)
 	share("available_in_faults_percent", goodInFault, inFault)
 	f.summarise()
+	checkUninterrupted(f, h, cfg)
 	for _, o := range f.Outages {
 		if cfg.MaxOutage > 0 && o.For > cfg.MaxOutage {
 			f.wrong(nil, "shard %s served no probe for %v from %v on (bound %v, fault %s)", o.Shard, o.For,

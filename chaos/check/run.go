@@ -32,6 +32,8 @@ type Config struct {
 	StableIDs bool          `json:"stable_ids,omitempty"` // a key always gets the same id
 	Indexes   bool          `json:"indexes,omitempty"`    // applied indexes do not fall in a session
 	Logs      fs.FS         `json:"-"`                    // the logs of all nodes
+	// Uninterrupted lists kinds of operations that must succeed while at most one node is faulty.
+	Uninterrupted []string `json:"uninterrupted,omitempty"`
 }
 
 // Bank is how the bank of a run was founded.

@@ -127,6 +127,9 @@ func Still(name string) time.Duration {
 	return k.still
 }
 
+// OnlyKills reports whether a nemesis only ends processes, which clients notice at once.
+func OnlyKills(name string) bool { return name == "kill" || name == "wipe" }
+
 // New makes a nemesis.
 func New(name string, r *rig.Rig, rng *rand.Rand) (*Nemesis, error) {
 	k, err := find(name)

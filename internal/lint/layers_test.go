@@ -181,7 +181,7 @@ const layers = `
 4 | codegraph graph api/... cluster raftlog node node/host node/settings node/datadir
     chaos/history chaos/check chaos/workload < chaos/sim
 4 | codegraph graph api api/... internal/testcluster internal/localcluster chaos/history
-    chaos/check chaos/report backup < chaos
+    chaos/check chaos/report backup < e2e
 
 5 | node node/settings node/recovery graph backup backup/store internal/units internal/buildinfo
     ingest/checkout codegraph gateway < cmd/codegraphd
@@ -224,7 +224,7 @@ const testLayers = `
 3 | codegraph                             < node
 4 | ingest                                < internal/localcluster
 4 | ingest                                < internal/testcluster
-4 | ingest shard                          < chaos
+4 | ingest shard                          < e2e
 4 | chaos/toydb                           < chaos/check
 4 | chaos/toydb                           < chaos/report
 4 | chaos/toydb                           < chaos/cmd/chaos
@@ -398,7 +398,7 @@ func siblings(a, b string) bool {
 		return b == "api/..."
 	}
 	if b == "internal/testcluster" || b == "internal/localcluster" {
-		return a == "bench" || first(a) == "chaos"
+		return a == "bench" || first(a) == "chaos" || a == "e2e"
 	}
 	return first(a) == first(b) && first(a) != "internal"
 }

@@ -1,6 +1,6 @@
 // usage: node browser.mjs URL TOKEN DIRECTORY
 // Goes through the console in headless Chromium, and writes screenshots to the directory. The token
-// is an admin's, and the cluster holds the repositories of chaos/gateway_clients_test.go.
+// is an admin's, and the cluster holds the repositories of e2e/gateway_clients_test.go.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import axe from "axe-core";

@@ -1,6 +1,6 @@
 // usage: node mcp.mjs URL TOKEN CGCTL [ARGUMENT...]
 // Lists and calls every tool with the official client, over HTTP and over stdio. The token has the
-// writer role, and the cluster holds the repositories of chaos/gateway_clients_test.go.
+// writer role, and the cluster holds the repositories of e2e/gateway_clients_test.go.
 import assert from "node:assert/strict";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
