@@ -28,6 +28,7 @@ func (s *annotationScans) Scan(ctx context.Context, spec *graph.ScanSpec,
 // A query for a user label does not read the annotations of ingested vertices, and still finds the
 // external vertices that have the label.
 func TestLabelQuerySkipsAnnotations(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	mixedGraph(n)
 	largeGraph(t, n, 10)

@@ -13,7 +13,6 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // TestThreeNodes founds a cluster over mutual TLS and asks everything of it that ends no node; the
@@ -56,7 +55,7 @@ func testFounding(t *testing.T, nodes []*testNode) {
 			t.Errorf("clusters %q and %q", id, n.clusterID())
 		}
 		resp, err := n.admin().ListShards(call(t), &adminv1.ListShardsRequest{})
-		if err != nil || len(resp.GetShards()) != settings.DefaultShards {
+		if err != nil || len(resp.GetShards()) != testShards {
 			t.Fatalf("%d shards, %v", len(resp.GetShards()), err)
 		}
 		for _, s := range resp.GetShards() {

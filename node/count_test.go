@@ -11,7 +11,9 @@ import (
 
 // A count that the shards do is the number of rows that they give.
 func TestCountIsNumberOfRows(t *testing.T) {
-	n := single(t)
+	t.Parallel()
+	// Without the topology cache, which reads a vertex twice if it has changed since the build.
+	n := single(t, func(o *Options) { o.TopologySize = 1 })
 	im := begin(n, "r", "1")
 	im.put(withRepo(im, file("p", nil, "A", "B", "C")), withRepo(im, file("q", nil, "D")))
 	if _, err := im.via.Commit(call(t), im.sealed()); err != nil {

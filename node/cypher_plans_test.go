@@ -116,6 +116,7 @@ func awaitTopology(t testing.TB, n *testNode, check func(*query.Env) bool) (env 
 // TestPlansChangeNoRows asks for vertices in all the ways that take different plans, and compares
 // them with a filter over a list of all vertices, which no index can serve.
 func TestPlansChangeNoRows(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	mixedGraph(n)
 	rows := envOf(t, n, false)
@@ -172,6 +173,7 @@ func comparePlans(t *testing.T, envs []*query.Env, label, cond string) {
 // TestInTransactions: earlier transactions outlast an error, and sending a request again repeats
 // none of them.
 func TestInTransactions(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	const load = "UNWIND [1, 2, 3, 4, $last] AS i " +
 		"CALL (i) { CREATE (:Row {i: 60 / i}) } IN TRANSACTIONS OF 2 ROWS"
@@ -200,6 +202,7 @@ func TestInTransactions(t *testing.T) {
 
 // TestRetriedWrite: a retry policy cannot repeat a write that has no request id.
 func TestRetriedWrite(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	ctx := metadata.AppendToOutgoingContext(call(t), "grpc-previous-rpc-attempts", "1")
 	for _, id := range [][]byte{nil, []byte("0123456789abcdef")} {
@@ -238,6 +241,7 @@ func largeGraph(t testing.TB, n *testNode, files int) *query.Env {
 
 // TestParallelScan: shards that run side by side give the same rows in the same order.
 func TestParallelScan(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	env, serial := largeGraph(t, n, 110), envOf(t, n, false)
 	fork, forks := env.Fork, atomic.Int32{}

@@ -10,7 +10,6 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 func (n *testNode) clientListens() string { return n.servers.clientL.Addr().String() }
@@ -54,7 +53,7 @@ func testMap(t *testing.T, nodes []*testNode) {
 	for i, via := range nodes {
 		eventually.Nil(t, "all leaders are known", func() error {
 			m, err := via.ingest().Map(call(t), &ingestv1.MapRequest{})
-			if err != nil || len(m.GetShards()) != settings.DefaultShards || m.GetVersion() == 0 {
+			if err != nil || len(m.GetShards()) != testShards || m.GetVersion() == 0 {
 				t.Fatalf("node %d: %v, %v", i, m, err)
 			}
 			addrs := map[string]string{}

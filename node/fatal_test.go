@@ -19,6 +19,7 @@ import (
 // the others replace its leaders, and clients ask elsewhere, at once, even if a thread hangs in
 // the disk.
 func TestFatalNodeIsGone(t *testing.T) {
+	t.Parallel()
 	n := launch(t, testOptions(t, "n1"))
 	watch, err := healthv1.NewHealthClient(n.conn).Watch(call(t), &healthv1.HealthCheckRequest{})
 	if err == nil {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestPeerCallsFromAnotherClusterAreRefused(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	address := func(string) (string, error) { return n.servers.peerL.Addr().String(), nil }
 	for id, refused := range map[string]bool{n.clusterID(): false, "": false, "lost": true} {

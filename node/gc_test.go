@@ -65,6 +65,7 @@ func baseOf(n *testNode, req *ingestv1.BaseRequest) (map[graph.OwnerID]int, erro
 
 // TestBaseOfOwners: who asks for some owners gets all that these wrote, and nothing of others.
 func TestBaseOfOwners(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	im := begin(n, "r", "1")
 	var files []*graph.OwnerFacts
@@ -94,6 +95,7 @@ func TestBaseOfOwners(t *testing.T) {
 // TestBaseOutlivesRetention: a repository whose last revision is older than the retention, and than
 // a commit of another one, can be taken in again; what is older still is refused.
 func TestBaseOutlivesRetention(t *testing.T) {
+	t.Parallel()
 	n := single(t, short)
 	old := ingestFile(n, "old", "1", file("p", nil, "A", "B"))
 	collected(t, n, ingestFile(n, "other", "1", file("q", nil, "C")))

@@ -39,11 +39,14 @@ type testNode struct {
 	over bool
 }
 
+// testShards is small because each replica is a store of its own; every node of three leads one.
+const testShards = 4
+
 func testOptions(t *testing.T, name string) Options {
 	return Options{DataDir: filepath.Join(t.TempDir(), name), ClusterName: "c",
 		ListenClient: "127.0.0.1:0", ListenPeer: "127.0.0.1:0", ListenGossip: "127.0.0.1:0",
-		ListenOps: "127.0.0.1:0", Founding: settings.Founding{BootstrapExpect: 1}, CacheSize: 16 << 20,
-		Retention: time.Hour, Version: "test"}
+		ListenOps: "127.0.0.1:0", Founding: settings.Founding{BootstrapExpect: 1, Shards: testShards},
+		CacheSize: 16 << 20, Retention: time.Hour, Version: "test"}
 }
 
 // launch starts a node; its log is shown if the test fails.

@@ -10,6 +10,7 @@ import (
 
 // TestIndexesObeyRights also covers labelled symbols, whose indexed names come from ingest.
 func TestIndexesObeyRights(t *testing.T) {
+	t.Parallel()
 	n := guarded(t, func(o *Options) { o.BootstrapTokenFile = "" })
 	ingestFile(n.testNode, "a", "r1", file("p", nil, "Own"))
 	ingestFile(n.testNode, "b", "r1", file("q", nil, "Hidden"))

@@ -31,6 +31,7 @@ func (n *testNode) wantDuplicate(text string) {
 }
 
 func TestIndexes(t *testing.T) {
+	t.Parallel()
 	n := single(t, twoShards)
 	for _, test := range []struct {
 		name string
@@ -260,6 +261,7 @@ func testIndexResharded(n *testNode) {
 }
 
 func TestIndexesNeedClusterVersion(t *testing.T) {
+	t.Parallel()
 	n := single(t, twoShards, func(o *Options) { o.MaxClusterVersion = 1 })
 	n.wantRefused("CREATE INDEX FOR (n:A) ON (n.k)", graph.KindConflict, "needs cluster version 2")
 	for range 2 {

@@ -56,6 +56,7 @@ func replacedBy(t *testing.T, nodes []*testNode, n *testNode, shard uint64, rep 
 // TestDivergedReplica: a replica that differs from the other two is named, condemned by its own
 // node and replaced; while it is there it does not win.
 func TestDivergedReplica(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	ingestFile(nodes[0], "r", "1", file("p", nil, "A", "B"))
 	sameDigests(t, nodes...)
@@ -155,6 +156,7 @@ func writeRows(t *testing.T, nodes []*testNode, id uint64) {
 // TestDamagedTable: a flipped byte in a table of one replica is found by a scrub; the replica is
 // condemned and replaced, the node lives on, and serves.
 func TestDamagedTable(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	ingestFile(nodes[0], "r", "1", file("p", nil, "A", "B"))
 	sameDigests(t, nodes...)
@@ -211,6 +213,7 @@ func flipTables(t *testing.T, dir string) {
 
 // TestCorruptStaysOut: a replica that is condemned is not opened by the next process either.
 func TestCorruptStaysOut(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	ingestFile(nodes[0], "r", "1", file("p", nil, "A", "B"))
 	id := firstShard(nodes[0]).ID

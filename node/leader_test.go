@@ -7,7 +7,6 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // leads waits until one node leads a shard, or the meta group, and all of them know.
@@ -26,6 +25,7 @@ func leads(t *testing.T, nodes []*testNode, leader *testNode, shard uint64) {
 // An operator moves the leader of a shard, of the meta group and of all shards through any node; it
 // stays where it was moved although the balance of leaders would have it elsewhere.
 func TestTransferLeader(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	d := nodes[0].meta.state.Snapshot().Map().Shards[0]
 	for i, to := range append(nodes, nodes[0]) {
@@ -49,7 +49,7 @@ func TestTransferLeader(t *testing.T) {
 	for i, to := range nodes {
 		resp, err := nodes[(i+1)%3].admin().TransferLeader(call(t),
 			&adminv1.TransferLeaderRequest{Meta: true, AllShards: true, NodeId: to.id()})
-		if err != nil || len(resp.GetTransfers()) != settings.DefaultShards+1 {
+		if err != nil || len(resp.GetTransfers()) != testShards+1 {
 			t.Fatalf("all to node %d: %v, %v", i, resp, told(err))
 		}
 		for _, m := range resp.GetTransfers() {
@@ -73,6 +73,7 @@ func TestTransferLeader(t *testing.T) {
 
 // Without a node in the request any other one gets the lead.
 func TestTransferLeaderToAny(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	d := nodes[0].meta.state.Snapshot().Map().Shards[0]
 	before, _ := leaderOf(t, nodes, d.ID)
@@ -89,6 +90,7 @@ func TestTransferLeaderToAny(t *testing.T) {
 
 // What cannot be is refused with the reason, in bounded time.
 func TestTransferLeaderRefusals(t *testing.T) {
+	t.Parallel()
 	nodes := three(t)
 	d := nodes[0].meta.state.Snapshot().Map().Shards[0]
 	leads(t, nodes, metaLeader(t, nodes...), metaGroup)

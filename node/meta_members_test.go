@@ -10,7 +10,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // changeMeta starts an operator of the meta group.
@@ -189,9 +188,10 @@ func TestForgetNode(t *testing.T) {
 	wantError(t, "a voter", forget(gone.id()), graph.KindConflict, "voter of the meta group",
 		"replica replace meta")
 	over(d, changeMeta(d, "m", moveReplica, d.id(), gone.id()))
-	wantError(t, "one with replicas", forget(gone.id()), graph.KindConflict, "16 replicas")
+	wantError(t, "one with replicas", forget(gone.id()), graph.KindConflict,
+		fmt.Sprint(testShards, " replicas"))
 	var ids []string
-	for s := uint64(1); s <= settings.DefaultShards; s++ {
+	for s := uint64(1); s <= testShards; s++ {
 		ids = append(ids, change(d, moveReplica, s, d.id(), gone.id()))
 	}
 	over(d, ids...)

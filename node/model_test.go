@@ -54,6 +54,7 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestModelChange(t *testing.T) {
+	t.Parallel()
 	s, p := newSearcher(t, single(t, twoShards)), newProvider(t)
 	s.ingest("big", randomTree(1, 40), codegraph.IndexDefault)
 	past := s.ingest("shop", shopTree(), codegraph.IndexDefault)
@@ -112,6 +113,7 @@ func TestModelChange(t *testing.T) {
 }
 
 func TestModelsAndKeyNeedConfiguration(t *testing.T) {
+	t.Parallel()
 	listed, other := newProvider(t), newProvider(t)
 	keyFile := filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(keyFile, []byte("s3cret\n"), 0o600); err != nil {

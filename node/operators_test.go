@@ -16,13 +16,12 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
 	"github.com/codegraphdb/codegraph/node/operators"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // four starts a cluster of three nodes and one more, which has no replicas.
-func four(t *testing.T) []*testNode {
+func four(t *testing.T, change ...func(*Options)) []*testNode {
 	t.Helper()
-	nodes := three(t)
+	nodes := three(t, change...)
 	o := nodes[0].opts
 	o.DataDir, o.BootstrapExpect, o.Join = t.TempDir()+"/d", 0, gossipAddrs(nodes...)
 	o.ListenGossip = "127.0.0.1:0"
@@ -105,7 +104,8 @@ const (
 // node that gave one up and starts again does not make it anew.
 func TestChangeReplicas(t *testing.T) {
 	t.Parallel()
-	nodes := four(t)
+	const shards = 8
+	nodes := four(t, func(o *Options) { o.Shards = shards })
 	a, b, c, d := nodes[0], nodes[1], nodes[2], nodes[3]
 	ingestFile(a, "r", "1", file("p", nil, "A", "B"))
 	first := a.meta.state.Snapshot()
@@ -126,7 +126,7 @@ func TestChangeReplicas(t *testing.T) {
 	im.commit()
 	release()
 	ids = nil
-	for s := uint64(5); s <= settings.DefaultShards; s++ {
+	for s := uint64(5); s <= shards; s++ {
 		ids = append(ids, change(a, moveReplica, s, d.id(), nodes[s%3].id()))
 	}
 	ingestFile(b, "s", "1", file("s", nil, "S"))

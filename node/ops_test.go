@@ -62,7 +62,7 @@ func testHealth(t *testing.T, n *testNode) {
 	})
 	st, err = n.admin().Status(call(t), &adminv1.StatusRequest{})
 	if err != nil || !st.GetReady() || st.GetNodes() != 1 || st.GetNodesAlive() != 1 ||
-		st.GetShards() != settings.DefaultShards || st.GetShardsWithLeader() != settings.DefaultShards ||
+		st.GetShards() != testShards || st.GetShardsWithLeader() != testShards ||
 		st.GetMetaLeader() != n.id() {
 		t.Errorf("status: %v, %v", st, err)
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // flip changes bytes in the middle of the largest file below a directory with a suffix.
@@ -155,7 +154,7 @@ func TestRule5_3DamagedLogRecord(t *testing.T) {
 func TestRule5_3DamagedLog(t *testing.T) {
 	t.Parallel()
 	var all []uint64
-	for s := uint64(1); s <= settings.DefaultShards; s++ {
+	for s := uint64(1); s <= testShards; s++ {
 		all = append(all, s)
 	}
 	damage(t, all, func(n *testNode) {

@@ -12,6 +12,7 @@ import (
 
 // TestRetriedWriteNeedsAnID sends the header that gRPC adds when a retry policy repeats a call.
 func TestRetriedWriteNeedsAnID(t *testing.T) {
+	t.Parallel()
 	n := guarded(t, func(o *Options) { o.BootstrapTokenFile = "" })
 	retry := func(query string, id []byte) (*queryv1.ExecuteResponse, error) {
 		ctx := metadata.AppendToOutgoingContext(call(t), "grpc-previous-rpc-attempts", "1")

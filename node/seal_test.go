@@ -11,6 +11,7 @@ import (
 
 // A seal that no log has is refused: had it been committed, the shard could never be read again.
 func TestCommitChecksSeals(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	im := begin(n, "r", "1")
 	im.put(withRepo(im, file("p", nil, "A")))
@@ -31,6 +32,7 @@ func TestCommitChecksSeals(t *testing.T) {
 // An import seals what it has written to. The other shards hear nothing of it, neither before nor
 // after its commit, and the next revision gets in all the same.
 func TestCommitLeavesShardsAlone(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	for _, name := range []string{"A", "B"} {
 		im := begin(n, "r", name)

@@ -62,6 +62,7 @@ func sortedMatches(all []graph.Vertex, req query.SearchRequest, repo graph.RepoI
 }
 
 func TestSearchByNameMatchesReference(t *testing.T) {
+	t.Parallel()
 	n, rng := single(t, twoShards), rand.New(rand.NewPCG(1, 2))
 	ingestFile(n, "a", "1", randomNames(rng, "a"))
 	ingestFile(n, "b", "1", randomNames(rng, "b"))

@@ -10,10 +10,10 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/eventually"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 func TestSearch(t *testing.T) {
+	t.Parallel()
 	n := single(t, twoShards)
 	s := newSearcher(t, n)
 	s.want(&queryv1.SearchRequest{Text: "an empty cluster"}, "")
@@ -110,6 +110,7 @@ func testSearchInCypher(t *testing.T, s searcher) {
 }
 
 func TestSearchFollowsRevisions(t *testing.T) {
+	t.Parallel()
 	s, tree := newSearcher(t, single(t, twoShards)), shopTree()
 	past := byText("calendar")
 	past.Options = &queryv1.ReadOptions{AsOf: s.ingest("shop", tree, codegraph.IndexDefault)}
@@ -149,6 +150,7 @@ func TestSearchFollowsRevisions(t *testing.T) {
 }
 
 func TestExactSearchIgnoresSharding(t *testing.T) {
+	t.Parallel()
 	var results []string
 	for _, shards := range []int{1, 16} {
 		s := newSearcher(t, single(t, func(o *Options) { o.Shards = shards }))
@@ -163,8 +165,8 @@ func TestExactSearchIgnoresSharding(t *testing.T) {
 // One node has followed every commit, one searches for the first time, one has restarted and
 // installed a snapshot, and one has no replica.
 func TestReplicasSearchAlike(t *testing.T) {
-	t.Setenv(settings.SnapshotBytesName, "128KiB")
-	nodes := three(t, func(o *Options) { o.Shards = 1 })
+	t.Parallel()
+	nodes := three(t, smallLogs, func(o *Options) { o.Shards = 1 })
 	away := others(nodes, metaLeader(t, nodes...))[0]
 	rest, tree := others(nodes, away), randomTree(0, 150)
 	s, lost := newSearcher(t, rest[0]), away.groups.Get(1)

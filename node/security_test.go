@@ -98,6 +98,7 @@ func (n guardedNode) invoke(ctx context.Context, method string) error {
 }
 
 func TestEveryMethodHasAPolicy(t *testing.T) {
+	t.Parallel()
 	n := guarded(t)
 	reader := n.user("r", "reader", "*")
 	forReaders := strings.Fields(`Status ListRepositories WhoAmI ListSources ListOperations
@@ -127,6 +128,7 @@ func TestEveryMethodHasAPolicy(t *testing.T) {
 }
 
 func TestConversationsAndWritesAreChecked(t *testing.T) {
+	t.Parallel()
 	n := guarded(t)
 	for token, want := range map[string]graph.ErrorKind{"wrong": graph.KindUnauthorized,
 		n.user("r", "reader", "*"): graph.KindForbidden, n.user("w", "writer", "a*"): graph.KindForbidden,
@@ -144,6 +146,7 @@ func TestConversationsAndWritesAreChecked(t *testing.T) {
 }
 
 func TestImportTouchesOnlyItsRepository(t *testing.T) {
+	t.Parallel()
 	n := guarded(t)
 	open := func(token, repo string) *ingestv1.OpenResponse {
 		resp, err := n.ingest().Open(n.as(token), openRequest(repo, "r1", repo))
@@ -176,6 +179,7 @@ func TestImportTouchesOnlyItsRepository(t *testing.T) {
 }
 
 func TestAnnotationsOfSharedSymbolsNeedBothRepositories(t *testing.T) {
+	t.Parallel()
 	n := guarded(t, func(o *Options) { o.BootstrapTokenFile = "" })
 	ingestFile(n.testNode, "a", "r1", file("p", nil, "Own", "F", "G"))
 	ingestFile(n.testNode, "b", "r1", file("p", nil, "F", "G"))
@@ -207,6 +211,7 @@ func TestAnnotationsOfSharedSymbolsNeedBothRepositories(t *testing.T) {
 }
 
 func TestEnableAndAudit(t *testing.T) {
+	t.Parallel()
 	log := tempFile(t, nil)
 	n := guarded(t, func(o *Options) {
 		o.BootstrapTokenFile, o.AuditLogFile = "", log
@@ -265,6 +270,7 @@ func (textAddr) Network() string  { return "tcp" }
 func (a textAddr) String() string { return string(a) }
 
 func TestGuardByAddressAndTime(t *testing.T) {
+	t.Parallel()
 	n := guarded(t, func(o *Options) { o.BootstrapTokenFile = "" })
 	token, now, options := n.user("u", "reader", "*"), time.Now(), n.security.guard.Options
 	options.RateLimit, options.Now = 2, func() time.Time { return now }
@@ -290,6 +296,7 @@ func TestGuardByAddressAndTime(t *testing.T) {
 }
 
 func TestOIDC(t *testing.T) {
+	t.Parallel()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	stranger, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	issuer := &oidctest.Server{Algorithms: []string{"ES256"},
@@ -320,6 +327,7 @@ func TestOIDC(t *testing.T) {
 }
 
 func TestCertificateFaultsAreNamed(t *testing.T) {
+	t.Parallel()
 	ca, _ := certs.NewCA("ca", time.Hour)
 	foreign, _ := certs.NewCA("foreign", time.Hour)
 	issue := func(ca certs.Pair, lifetime time.Duration) func(*Options) {

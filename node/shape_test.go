@@ -58,6 +58,7 @@ func (l *rowList) Rows(b query.Batch) error {
 // TestTopologyChangesNothing asks with the topology and without it: rows and their order are the
 // same, also right after a revision that it has not taken in yet (P1 of node/shape).
 func TestTopologyChangesNothing(t *testing.T) {
+	t.Parallel()
 	n := single(t)
 	r := rand.New(rand.NewPCG(3, 3))
 	ingestFile(n, "woven", "1", woven(r, 60))

@@ -16,7 +16,6 @@ import (
 	"github.com/codegraphdb/codegraph/internal/eventually"
 	"github.com/codegraphdb/codegraph/node/datadir"
 	"github.com/codegraphdb/codegraph/node/group"
-	"github.com/codegraphdb/codegraph/node/settings"
 )
 
 // stream writes a file in many small batches and returns the shard that holds its symbols.
@@ -67,11 +66,14 @@ func cutBehind(t *testing.T, nodes []*testNode, id, had uint64) bool {
 	return true
 }
 
+// smallLogs makes nodes truncate their logs early.
+func smallLogs(o *Options) { o.Host.Sizes.Snapshot = 128 << 10 }
+
 // A follower that was away while the log was truncated gets a snapshot, and is then equal to the
 // others, also after it is started once more.
 func TestFollowerCatchesUpBySnapshot(t *testing.T) {
-	t.Setenv(settings.SnapshotBytesName, "128KiB")
-	nodes := three(t)
+	t.Parallel()
+	nodes := three(t, smallLogs)
 	ingestFile(nodes[0], "r", "1", file("p", nil, "A", "B"))
 	away := others(nodes, metaLeader(t, nodes...))[0]
 	rest := others(nodes, away)
@@ -141,6 +143,7 @@ func wantInstalled(t *testing.T, n *testNode, shard uint64, node string) {
 // A replica whose state was replaced by an older copy, or whose log is gone, does not come back
 // under its name.
 func TestForgetfulNodeStaysOut(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, gone string
 		starts     bool // the node starts, and names the replica

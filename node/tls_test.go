@@ -175,6 +175,7 @@ func shake(t *testing.T, server, client *tls.Config) error {
 }
 
 func TestPeerHandshake(t *testing.T) {
+	t.Parallel()
 	ca, strangers := newTestCA(t), newTestCA(t)
 	a, err := ca.load(ca.issue("a", settings.PeerURI("c")))
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 )
 
 func TestFinalize(t *testing.T) {
+	t.Parallel()
 	nodes := three(t, twoShards, func(o *Options) {
 		if len(o.Join) == 2 {
 			o.MaxClusterVersion = 1
