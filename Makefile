@@ -1,11 +1,12 @@
-# `make` alone lists the targets. Keep Go's default build flags, so that the C grammars of
-# tree-sitter are compiled once and every target finds them in the build cache.
+# `make` alone lists the targets. They call go through scripts/go.sh, so that every package is
+# compiled once and all targets find it in the build cache.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
+GO      := scripts/go.sh
 BUF     := bin/tools/node_modules/.bin/buf
 CONSOLE_PACKAGES := gateway/console/node_modules/.package-lock.json
 TEST_TIMEOUT ?= 20m
@@ -49,8 +50,16 @@ test: build ## run all but the long cluster tests (TEST=./graph for one package)
 	@$(RUN_TESTS) quick $(TEST)
 
 .PHONY: test-integration
-test-integration: build ## run the long cluster tests and the manual's examples
+test-integration: build ## run the long cluster tests and the manual's examples: TEST=./node RUN=Split
 	@$(RUN_TESTS) integration $(TEST)
+
+.PHONY: test-drift
+test-drift: ## compare incremental with clean ingests over generated edits
+	@$(RUN_TESTS) drift
+
+.PHONY: test-changed
+test-changed: ## test what differs from BASE=commit: packages, their importers and CI slices
+	@scripts/test-changed.sh '$(BASE)'
 
 .PHONY: test-install
 test-install: ## go install HEAD from a local git URL and run the manual's examples with it
@@ -58,8 +67,8 @@ test-install: ## go install HEAD from a local git URL and run the manual's examp
 
 .PHONY: test-full
 test-full: ## test the languages that only the tag full has (compiles four more grammars)
-	go test -tags full ./ingest/tables
-	go test -tags full -run 'Golden|Language' ./ingest
+	$(GO) test -tags full ./ingest/tables
+	$(GO) test -tags full -run 'Golden|Language' ./ingest
 
 .PHONY: test-simd
 test-simd: ## test the vector kernels of this CPU, without assembly, and on arm64 under qemu-user
@@ -71,16 +80,16 @@ test-simd-bochs: ## test the AVX-512 kernels on an emulated CPU (Debian, takes m
 
 .PHONY: e2e-rebalance
 e2e-rebalance: build ## grow, damage and shrink a real cluster under load (also in test-integration)
-	CODEGRAPH_BIN='$(CURDIR)/bin' go test -count=1 -v -run '^TestRebalance$$' ./e2e
+	CODEGRAPH_BIN='$(CURDIR)/bin' $(GO) test -count=1 -v -run '^TestRebalance$$' ./e2e
 
 .PHONY: e2e-backup
-e2e-backup: build ## back up to a real S3 server under load and faults, and restore
-	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-s3.sh go test -tags s3server -count=1 -run 'S3$$' \
-		./backup/store ./e2e
+e2e-backup: build ## back up to a directory and a real S3 server under faults, restore, recover
+	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-s3.sh $(GO) test -tags s3server -count=1 \
+		-run 'S3$$|^Test(Backup|OfflineRecover)' ./backup/store ./e2e
 
 .PHONY: e2e-upgrade
 e2e-upgrade: build ## roll from the previous release and back under load, and reject bad releases
-	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) go test -tags compat,e2e -count=1 -v \
+	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) $(GO) test -tags compat,e2e -count=1 -v \
 		-timeout 30m -run '^TestE2E' ./compat
 
 .PHONY: e2e-k8s
@@ -93,8 +102,8 @@ test-deploy: build ## check the chart, alerts, dashboards, Compose, Terraform an
 
 .PHONY: e2e-security
 e2e-security: build ## check isolation, rotation and revocation on real clusters, and a planted leak
-	go build -tags 'grpcnotrace chaosbug' -o bin/chaosbug/ ./cmd/codegraphd
-	CODEGRAPH_BIN='$(CURDIR)/bin' go test -tags plantedleak -count=1 -v -run '^TestSecurity' ./e2e
+	$(GO) build -tags chaosbug -o bin/chaosbug/ ./cmd/codegraphd
+	CODEGRAPH_BIN='$(CURDIR)/bin' $(GO) test -tags plantedleak -count=1 -v -run '^TestSecurity' ./e2e
 
 .PHONY: e2e-gateway
 e2e-gateway: build $(CONSOLE_PACKAGES) ## test HTTP, MCP and the console with real clients and Chromium
@@ -105,7 +114,7 @@ compat: build tools ## check data, clients and APIs of the release in compat/PRE
 	scripts/compat.sh
 
 .PHONY: race
-race: ## race detector over the packages without cgo
+race: ## race detector over the packages without cgo; SHORT=1 for the concurrent ones, briefly
 	@scripts/test.sh race $(TEST)
 
 .PHONY: fuzz
@@ -115,8 +124,8 @@ fuzz: ## run each fuzz target: FUZZTIME=30s ONLY=ingest (their seeds run in make
 .PHONY: lint
 lint: tools ## gofmt, go vet, the house rules, buf lint
 	scripts/gofmt.sh
-	go vet ./...
-	go test ./internal/lint
+	$(GO) vet ./...
+	$(GO) test ./internal/lint
 	$(BUF) lint
 
 .PHONY: lint-new
@@ -129,8 +138,8 @@ generate: tools ## regenerate protobuf code, the schema and reference pages, THI
 	$(BUF) generate --template buf.gen.vt.yaml --path api/codegraph/write --path api/codegraph/query \
 		--path api/codegraph/peer/v1/raft.proto --exclude-path api/codegraph/query/v1/analysis.proto
 	go generate ./...
-	go run ./internal/schemadoc -out docs/SCHEMA.md
-	go run ./internal/stdapi -out ingest/golang/std.gz
+	$(GO) run ./internal/schemadoc -out docs/SCHEMA.md
+	$(GO) run ./internal/stdapi -out ingest/golang/std.gz
 	@$(MAKE) --no-print-directory notices reference
 
 $(CONSOLE_PACKAGES): gateway/console/package-lock.json
@@ -146,7 +155,7 @@ lint-console: $(CONSOLE_PACKAGES) ## type-check the console, and check that its 
 
 .PHONY: reference
 reference: build ## regenerate the command, settings and metrics pages in docs/reference
-	go run ./internal/refdoc
+	$(GO) run ./internal/refdoc
 
 # Not part of generate, because what it writes differs between releases of the JDK.
 .PHONY: jdk-api
@@ -155,53 +164,53 @@ jdk-api: ## regenerate the index of Java's class library (needs JDK 25 or later)
 
 .PHONY: notices
 notices: ## write THIRD_PARTY_NOTICES from what is linked
-	go run ./internal/notices -out THIRD_PARTY_NOTICES ./cmd/codegraphd ./cmd/cgctl
+	$(GO) run ./internal/notices -out THIRD_PARTY_NOTICES ./cmd/codegraphd ./cmd/cgctl
 
 .PHONY: bench
 bench: build ## measure an ingest of REPO into NODES nodes, with and without TLS
-	@go run ./bench ingest -nodes '$(NODES)' '$(REPO)'
+	@$(GO) run ./bench ingest -nodes '$(NODES)' '$(REPO)'
 
 .PHONY: bench-ingest
 bench-ingest: build ## compare ingest of kubernetes, or REPO=dir, with another code graph: ORACLE=dir
 	@INPUTS='$(INPUTS)' scripts/peers.sh >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench compare -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(ORACLE),-oracle '$(ORACLE)', \
+	@$(GO) run ./bench compare -nodes '$(NODES)' -peers '$(INPUTS)/peers' $(if $(ORACLE),-oracle '$(ORACLE)', \
 		'$(if $(filter-out .,$(REPO)),$(REPO),$(INPUTS)/kubernetes)')
 
 .PHONY: bench-kernel
 bench-kernel: build ## Debian's Linux kernel into one node, within 6 GiB for both processes
 	@INPUTS='$(INPUTS)' scripts/inputs.sh linux >&2
-	@go run ./bench ingest -nodes 1 -mode insecure -bar-lines 0 -bar-memory-mb 6144 '$(INPUTS)/linux'
+	@$(GO) run ./bench ingest -nodes 1 -mode insecure -bar-lines 0 -bar-memory-mb 6144 '$(INPUTS)/linux'
 
 .PHONY: bench-inputs
 bench-inputs: build ## measure ingests of all sample sources, with and without TLS
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh >&2; fi
-	@go run ./bench ingest -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@$(GO) run ./bench ingest -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-idle
 bench-idle: build ## measure the CPU use of three idle nodes, with 16 and 64 shards
-	@go run ./bench idle -nodes '$(NODES)'
+	@$(GO) run ./bench idle -nodes '$(NODES)'
 
 .PHONY: bench-raftlog
 bench-raftlog: ## stores of Raft logs side by side (GROUPS=1,16,64 WRITERS=128 SIZE=1024 DURATION=9s)
-	@go run ./bench raftlog $(if $(GROUPS),-groups '$(GROUPS)') $(if $(WRITERS),-writers '$(WRITERS)') \
+	@$(GO) run ./bench raftlog $(if $(GROUPS),-groups '$(GROUPS)') $(if $(WRITERS),-writers '$(WRITERS)') \
 		$(if $(SIZE),-size '$(SIZE)') $(if $(DURATION),-duration '$(DURATION)')
 
 .PHONY: bench-vector
 bench-vector: ## vector search beside hnswlib and Faiss at equal recall: SETS=code,million ROWS=n EFC=100 PREPARE=1
 	@INPUTS='$(INPUTS)' scripts/vector-peers.sh >&2
-	@go run ./bench/vectors -python '$(INPUTS)/peers/vector/bin/python' -out '$(INPUTS)/vector' \
+	@$(GO) run ./bench/vectors -python '$(INPUTS)/peers/vector/bin/python' -out '$(INPUTS)/vector' \
 		-sets '$(or $(SETS),code)' -rows '$(or $(ROWS),0)' -efc '$(or $(EFC),100)' $(if $(PREPARE),-prepare)
 
 .PHONY: bench-etcd
 bench-etcd: build ## compare writes and strong reads with etcd
-	@go run ./bench etcd
+	@$(GO) run ./bench etcd
 
 .PHONY: bench-query
 bench-query: build ## compare call graph queries with PostgreSQL, Kuzu and Neo4j: ONLY=analytical REPO=dir NODES=6 SHARDS=9 MEMORY=4GiB AUTH=1
 	@INPUTS='$(INPUTS)' scripts/peers.sh kuzu neo4j $(if $(filter analytical,$(ONLY)),,postgres) >&2
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' -only '$(ONLY)' $(if $(MEMORY),-memory '$(MEMORY)') \
+	@$(GO) run ./bench query -nodes '$(NODES)' -peers '$(INPUTS)/peers' -only '$(ONLY)' $(if $(MEMORY),-memory '$(MEMORY)') \
 		$(if $(AUTH),-auth) $(if $(SHARDS),-shards '$(SHARDS)') $(or $(filter-out .,$(REPO)),'$(INPUTS)/kubernetes')
 
 .PHONY: tck-kit
@@ -211,19 +220,19 @@ tck-kit:
 
 .PHONY: tck-check
 tck-check: tck-kit ## parse and check every query of the openCypher TCK without running it: TCK=dir
-	@TCK='$(abspath $(or $(TCK),../shared/tck))' go test -count=1 -run 'TestFeatures$$' -v ./query/check
+	@TCK='$(abspath $(or $(TCK),../shared/tck))' $(GO) test -count=1 -run 'TestFeatures$$' -v ./query/check
 
 GRADED = reference,engine,cluster
 
 .PHONY: tck
 tck: tck-kit build ## run the openCypher TCK in memory and on nodes: TCK=dir DB=engine SHARDS=8 ONLY=Match3 SHOW=50
-	@go run ./internal/tck -dir '$(or $(TCK),../shared/tck)' -db '$(or $(DB),$(GRADED))' \
+	@$(GO) run ./internal/tck -dir '$(or $(TCK),../shared/tck)' -db '$(or $(DB),$(GRADED))' \
 		-nodes '$(NODES)' -shards '$(or $(SHARDS),8)' -only '$(ONLY)' -show '$(or $(SHOW),20)'
 
 .PHONY: questions
 questions: build ## ingest real sources and check queries with known results (bench/testdata)
 	@INPUTS='$(INPUTS)' scripts/inputs.sh >&2
-	INPUTS='$(abspath $(INPUTS))' NODES='$(NODES)' go test -tags inputs -count=1 -timeout 60m \
+	INPUTS='$(abspath $(INPUTS))' NODES='$(NODES)' $(GO) test -tags inputs -count=1 -timeout 60m \
 		-run 'TestQuestions$(if $(QUESTION),/$(QUESTION))' -v ./bench
 
 .PHONY: eval-resolve
@@ -251,42 +260,42 @@ train-embed: ## retrain the built-in embedding model (needs python3, npm, mvn, c
 .PHONY: test-embed-server
 test-embed-server: build ## test embeddings against a real llama-server and the Model2Vec library
 	CODEGRAPH_BIN='$(CURDIR)/bin' scripts/with-embed-server.sh \
-		go test -tags embedserver -count=1 -run TestReal -v ./embed ./cmd/cgctl
+		$(GO) test -tags embedserver -count=1 -run TestReal -v ./embed ./cmd/cgctl
 
 .PHONY: bench-watch
 bench-watch: build ## from a save to a strong read that sees it, in Kubernetes or in REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench watch -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@$(GO) run ./bench watch -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-backup
 bench-backup: build ## time backups to a local S3 server and a restore, for Kubernetes or REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@scripts/with-s3.sh go run ./bench backup -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@scripts/with-s3.sh $(GO) run ./bench backup -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-rebalance
 bench-rebalance: build ## measure reads during moves and writes during a split: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench rebalance -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@$(GO) run ./bench rebalance -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-budget
 bench-budget: build ## measure how a query over its memory budget affects other clients: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench budget -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@$(GO) run ./bench budget -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-search
 bench-search: build ## measure text, semantic and hybrid search in Kubernetes or in REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
-	@go run ./bench search -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+	@$(GO) run ./bench search -nodes '$(NODES)' -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
 .PHONY: bench-gateway
 bench-gateway: build ## compare HTTP with gRPC latency, and the explore tool with another code graph's
 	@INPUTS='$(INPUTS)' scripts/peers.sh >&2
 	@INPUTS='$(INPUTS)' scripts/inputs.sh django rxjs >&2
-	@go run ./bench gateway -inputs '$(INPUTS)' -raft "$$(go list -m -f '{{.Dir}}' github.com/hashicorp/raft)"
+	@$(GO) run ./bench gateway -inputs '$(INPUTS)' -raft "$$(go list -m -f '{{.Dir}}' github.com/hashicorp/raft)"
 
 .PHONY: drift
 drift: ## compare incremental with clean ingests over a history: MODULES=go:NAME REPO=dir; resumes
-	@go run ./bench drift -repo '$(REPO)' $(MODULES)
+	@$(GO) run ./bench drift -repo '$(REPO)' $(MODULES)
 
 .PHONY: chaos-disk
 chaos-disk: build ## fill real file systems under three nodes (needs root and loop mounts)
@@ -297,7 +306,7 @@ chaos-sim: ## seeded simulations of whole clusters on virtual time: SEEDS=500 FR
 	@scripts/chaos-sim.sh '$(or $(SEEDS),500)' '$(or $(FROM),1)'
 
 .PHONY: chaos-cell
-chaos-cell: build ## one cell on real nodes: CELL=W7/kill SEED=1 TIME=45s (needs root)
+chaos-cell: build ## cells on real nodes: CELL=W7/kill,W2/rot SEED=1 TIME=45s RECORD=1 (needs root)
 	@scripts/chaos.sh cell '$(or $(CELL),W7/kill)'
 
 .PHONY: chaos-ci
@@ -311,6 +320,10 @@ chaos-nightly: build ## cells into chaos/RESULTS.md: PARALLEL=n PART=3/12 (needs
 .PHONY: chaos-mutants
 chaos-mutants: build ## planted bugs, each found by its cell: BUGS=a,b SEEDS=3 PARALLEL=n (needs root); resumes
 	@scripts/chaos.sh mutants '$(or $(PART),1/1)'
+
+.PHONY: chaos-trials
+chaos-trials: build ## the cells of chaos-mutants without their bugs: BUGS=a,b (needs root)
+	@scripts/chaos.sh trials
 
 .PHONY: chaos-campaign
 chaos-campaign: build ## KIND=failover|stall|restart|power|kill9 ROUNDS=n (needs root); resumes

@@ -38,7 +38,7 @@ text=$(unshare --mount mount -o loop "$dir/image" "$dir/mnt" 2>&1) ||
 	fail "loop devices cannot be mounted here: $text" \
 		"run it on a machine or in a container that may mount (CAP_SYS_ADMIN, /dev/loop-control)"
 
-go test -c -tags chaosroot -o "$dir/e2e.test" ./e2e
+scripts/go.sh test -tags chaosroot -c -o "$dir/e2e.test" ./e2e
 # Each dies with the one that started it: setpriv and unshare with this script, the test with
 # unshare, the nodes with the test, which is the first process of its namespace.
 cd chaos

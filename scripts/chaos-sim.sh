@@ -13,7 +13,7 @@ if [[ ${CI:-} == true ]]; then
 fi
 out=$(mktemp -d)
 status=0
-go test ./chaos/sim -run '^TestSim$' -v -count=1 -timeout=60m -seeds "$seeds" -from "$from" \
+scripts/go.sh test ./chaos/sim -run '^TestSim$' -v -count=1 -timeout=60m -seeds "$seeds" -from "$from" \
 	-limit "$limit" -report "$out/summary.json" -keep "$out" || status=$?
 if [[ ! -s $out/summary.json ]]; then
 	echo '{"missed": ["the simulation did not come to its end"]}'

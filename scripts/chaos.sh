@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: scripts/chaos.sh cell W7/kill | ci | nightly 3/12 | campaign failover | mutants 1/3
+# usage: scripts/chaos.sh cell W7/kill | ci | nightly 3/12 | campaign failover | mutants 1/3 | trials
 # Runs cells of the matrix in chaos/cell on real nodes: network namespaces, file systems of their own.
 # Needs root and loop mounts. CODEGRAPH_BIN is the directory of the binaries (default bin/), SEED and
 # TIME (of the faults) choose the run, ROUNDS the length of a campaign, PARALLEL how many cells run side
@@ -49,12 +49,12 @@ from=${CODEGRAPH_BIN:-$PWD/bin}
 cp "$from/codegraphd" "$out/bin/"
 CODEGRAPH_BIN=$(realpath "$out/bin")
 export CODEGRAPH_BIN
-if [[ ${1:-} == nightly || ${2:-} == */upgrade ]]; then
+if [[ ${1:-} == nightly || ${2:-} == */upgrade* ]]; then
 	CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh)
 	export CODEGRAPH_PREVIOUS
 fi
 chaos=$CODEGRAPH_BIN/chaos
-go build -o "$chaos" ./chaos/cmd/chaos
+scripts/go.sh build -o "$chaos" ./chaos/cmd/chaos
 # The commit that last changed anything but texts: parts of one night write results between them.
 paths=(. ':!*.md' ':!docs')
 commit=$(git log -1 --format=%h --abbrev=12 -- "${paths[@]}" 2>/dev/null || echo unknown)
@@ -67,10 +67,11 @@ parallel=${PARALLEL:-$((($(nproc) * 3 + 1) / 2))}
 case ${1:-} in
 cell)
 	exec "$chaos" cell --cell "${2:?a cell, e.g. W7/kill}" --seed "${SEED:-1}" \
-		--time "${TIME:-45s}" --commit "$commit" --root "$out"
+		--time "${TIME:-45s}" --parallel "$parallel" --commit "$commit" --root "$out" \
+		${RECORD:+--results chaos/RESULTS.md}
 	;;
 ci)
-	go test -count=1 -tags chaosroot ./chaos/rig || fail "the faults do nothing" "read what is above"
+	scripts/go.sh test -tags chaosroot -count=1 ./chaos/rig || fail "the faults do nothing" "read what is above"
 	code=0
 	"$chaos" ci --commits "$commits" --seed "${SEED:-$commits}" --time "${TIME:-30s}" \
 		--parallel "$parallel" --budget 10m --commit "$commit" --root "$out" || code=$?
@@ -99,13 +100,18 @@ campaign)
 mutants)
 	export CODEGRAPH_BIN_BUG=$CODEGRAPH_BIN/chaosbug
 	mkdir -p "$CODEGRAPH_BIN_BUG"
-	go build -tags chaosbug -o "$CODEGRAPH_BIN_BUG/" ./cmd/codegraphd
-	go test -c -tags chaosbug -o "$CODEGRAPH_BIN_BUG/sim.test" ./chaos/sim
-	go test -c -o "$CODEGRAPH_BIN/sim.test" ./chaos/sim
+	scripts/go.sh build -tags chaosbug -o "$CODEGRAPH_BIN_BUG/" ./cmd/codegraphd
+	scripts/go.sh test -tags chaosbug -c -o "$CODEGRAPH_BIN_BUG/sim.test" ./chaos/sim
+	scripts/go.sh test -c -o "$CODEGRAPH_BIN/sim.test" ./chaos/sim
 	exec "$chaos" mutants --part "${2:-1/1}" --bugs "${BUGS:-}" --seeds "${SEEDS:-3}" \
 		--parallel "$parallel" --budget "${BUDGET:-0}" --commit "$commit" --root "$out" --results chaos/RESULTS.md
 	;;
+trials)
+	scripts/go.sh test -c -o "$CODEGRAPH_BIN/sim.test" ./chaos/sim
+	exec "$chaos" mutants --plant=false --bugs "${BUGS:-}" --seeds "${SEEDS:-1}" \
+		--parallel "$parallel" --commit "$commit" --root "$out"
+	;;
 *)
-	fail "there is no part ${1:-}" "scripts/chaos.sh cell W7/kill | ci | nightly 3/12 | campaign failover | mutants 1/3"
+	fail "there is no part ${1:-}" "scripts/chaos.sh cell W7/kill | ci | nightly 3/12 | campaign failover | mutants 1/3 | trials"
 	;;
 esac

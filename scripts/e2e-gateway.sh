@@ -8,4 +8,4 @@ cd "$(dirname "$0")/.."
 [[ -n ${CHROMIUM:-} ]] || command -v chromium >/dev/null || scripts/apt-install.sh chromium fonts-dejavu-core
 command -v curl >/dev/null || scripts/apt-install.sh curl
 SCHEMATHESIS=$(scripts/tool.sh schemathesis) CODEGRAPH_BIN=$PWD/bin \
-	go test -tags e2e -count=1 -timeout 20m -v -run "${1:-^Test(Gateway|LocalMCP)}" ./e2e
+	scripts/go.sh test -tags e2e -count=1 -timeout 20m -v -run "${1:-^Test(Gateway|LocalMCP)}" ./e2e

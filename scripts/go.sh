@@ -2,6 +2,7 @@
 # usage: scripts/go.sh build|test|run|vet|list [-tags TAG,...] [ARG...]
 # Runs go with the flags of the released binaries, plus the given tags. Binaries and tests then share
 # compiled packages, and tests run the code that ships. No flag makes the C grammars compile again.
+# If TEST_EVENTS names a directory, the result and time of each test are recorded there.
 set -euo pipefail
 
 command=${1:?build, test, run, vet or list}
@@ -26,4 +27,11 @@ cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcon
 gcflags=()
 for module in "${cold[@]}"; do gcflags+=("-gcflags=$module/...=-l"); done
 
+if [[ $command == test && -n ${TEST_EVENTS:-} && " $* " != *' -c '* ]]; then
+	format=standard-quiet
+	[[ " $* " != *' -v '* ]] || format=standard-verbose
+	exec "$("$(dirname "$0")/tool.sh" gotestsum)" --format "$format" --hide-summary skipped \
+		--jsonfile "$TEST_EVENTS/$$.json" --raw-command -- \
+		go test -json -tags "$tags" "${gcflags[@]}" "$@"
+fi
 exec go "$command" -tags "$tags" "${gcflags[@]}" "$@"

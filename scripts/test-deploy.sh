@@ -12,4 +12,4 @@ promtool test rules deploy/statefulset/monitoring/alerts_test.yaml
 docker-compose -f deploy/compose.yaml config --quiet
 tofu fmt -check -diff -recursive deploy/terraform
 actionlint .github/workflows/*.yml
-go test -count=1 -tags deploy ./internal/deploytest
+scripts/go.sh test -tags deploy -count=1 ./internal/deploytest

@@ -24,4 +24,4 @@ for name in codegraphd cgctl; do
 		exit 1
 	fi
 done
-CODEGRAPH_BIN=$work/bin go test -count=1 ./internal/manual
+CODEGRAPH_BIN=$work/bin scripts/go.sh test -count=1 ./internal/manual

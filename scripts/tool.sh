@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# usage: scripts/tool.sh golangci-lint|grpcurl|mypy|schemathesis
+# usage: scripts/tool.sh golangci-lint|gotestsum|grpcurl|mypy|schemathesis
 # Prints the path of a pinned tool, installing it into the user's cache on first use. Go tools come
-# prebuilt from conda-forge if micromamba is available, and are compiled otherwise.
+# prebuilt from conda-forge if it has them and micromamba is available,
+# and are compiled otherwise.
 set -euo pipefail
 
 name=${1:-}
 case $name in
 golangci-lint) version=2.12.2 package=github.com/golangci/golangci-lint/v2/cmd/golangci-lint ;;
+gotestsum) version=1.13.0 package=gotest.tools/gotestsum ;;
 grpcurl) version=1.9.3 package=github.com/fullstorydev/grpcurl/cmd/grpcurl ;;
 mypy) version=1.18.2 ;;
 schemathesis) version=4.32.5 ;;
@@ -27,7 +29,7 @@ if [[ ! -x $dir/bin/$name ]]; then
 	elif [[ $name == schemathesis ]]; then
 		python3 -m venv "$dir"
 		"$dir/bin/pip" install -q "schemathesis==$version"
-	elif ! command -v micromamba >/dev/null ||
+	elif [[ $name == gotestsum ]] || ! command -v micromamba >/dev/null ||
 		! micromamba create -q -y -p "$dir" -c conda-forge --no-deps "$name=$version"; then
 		GOBIN=$dir/bin go install "$package@v$version"
 	fi

@@ -14,17 +14,19 @@ env:
   VERSION: ${{ github.ref_name }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/full.yml
+
   build:
+    needs: test
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-go@v6
-        with: {go-version: stable}
+        with: {go-version: 1.26.x}
       - name: Scan the source
         run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
-      - name: Test, and check the size
-        run: make size test e2e-upgrade
       - run: make dist
       - uses: actions/upload-artifact@v4
         with: {name: dist, path: dist}

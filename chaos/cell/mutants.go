@@ -28,6 +28,8 @@ type Mutants struct {
 	Out      io.Writer
 	Results  string        // file whose tables get the verdicts of runs with a bug; empty for none
 	Budget   time.Duration // after it no further run begins; 0 for none
+	// CleanOnly leaves out the runs with a bug.
+	CleanOnly bool
 	// Run makes one run with a bug, or with none.
 	Run func(ctx context.Context, t Trial, bug planted.Bug, seed uint64, dir string) error
 }
@@ -84,7 +86,9 @@ func (m *Mutants) attempts() (out []attempt) {
 	seen := map[string]bool{}
 	for _, seed := range m.Seeds {
 		for _, t := range m.Trials {
-			out = append(out, attempt{t, t.Bug, seed})
+			if !m.CleanOnly {
+				out = append(out, attempt{t, t.Bug, seed})
+			}
 		}
 		for _, t := range m.Trials {
 			if a := (attempt{t, "", seed}); !seen[m.dir(a)] {
@@ -141,7 +145,7 @@ func (m *Mutants) judge(t Trial, all map[string]outcome) (missed []string) {
 		with, without := all[m.dir(attempt{t, t.Bug, seed})], all[m.dir(attempt{t, "", seed})]
 		if t.caught(with.verdict) {
 			caught++
-		} else {
+		} else if !m.CleanOnly {
 			fmt.Fprintf(&reasons, "  seed %d: %v\n%s", seed, &with, problems(with.verdict))
 		}
 		if without.good() {
@@ -151,9 +155,13 @@ func (m *Mutants) judge(t Trial, all map[string]outcome) (missed []string) {
 				problems(without.verdict))
 		}
 	}
-	fmt.Fprintf(m.Out, "%-16s %-12s %-12s %2d of %d  %d of %d clean\n%s", t.Bug, t.Cell, t.By, caught,
-		len(m.Seeds), clean, len(m.Seeds), reasons.String())
-	if caught < len(m.Seeds) {
+	found := fmt.Sprintf("%2d of %d", caught, len(m.Seeds))
+	if m.CleanOnly {
+		found = "not run"
+	}
+	fmt.Fprintf(m.Out, "%-16s %-12s %-12s %s  %d of %d clean\n%s", t.Bug, t.Cell, t.By, found, clean,
+		len(m.Seeds), reasons.String())
+	if caught < len(m.Seeds) && !m.CleanOnly {
 		missed = append(missed, string(t.Bug))
 	}
 	if clean < len(m.Seeds) {

@@ -125,3 +125,18 @@ func TestSlowCleanRunsAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestCleanOnlyFailsOnACellThatIsNotClean(t *testing.T) {
+	for _, valid := range []check.Valid{check.True, check.False} {
+		m, _ := mutants(t, Trials()[:1], func(_ Trial, bug planted.Bug) check.Result {
+			if bug != "" {
+				t.Errorf("%s was planted", bug)
+			}
+			return check.Result{Checker: "set", Valid: valid}
+		})
+		m.CleanOnly = true
+		if good, err := m.Do(t.Context()); err != nil || good != (valid == check.True) {
+			t.Errorf("a run that is %s: %v, %v", valid, good, err)
+		}
+	}
+}

@@ -6,6 +6,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +35,23 @@ func plantedBugs(t *testing.T) (out []planted.Bug) {
 		return true
 	})
 	return out
+}
+
+// TestEveryTrialIsInASlice keeps continuous integration running each cell that catches a bug.
+func TestEveryTrialIsInASlice(t *testing.T) {
+	steps, err := os.ReadFile("../../.ci/steps")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var listed []string
+	for _, m := range regexp.MustCompile(`BUGS=(\S+)`).FindAllSubmatch(steps, -1) {
+		listed = append(listed, strings.Split(string(m[1]), ",")...)
+	}
+	for _, trial := range Trials() {
+		if !slices.Contains(listed, string(trial.Bug)) {
+			t.Errorf("no slice in .ci/steps runs the cell of %s", trial.Bug)
+		}
+	}
 }
 
 // TestPL3EveryBugHasATrial wants each planted bug to have one trial, in a cell that there is and

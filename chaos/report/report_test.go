@@ -126,8 +126,8 @@ func TestMerge(t *testing.T) {
 	_, _, good := written(t, "bank", toydb.None)
 	_, _, bad := written(t, "bank", toydb.ReadSkew)
 	_, _, second := written(t, "set", toydb.None)
-	good.Head.Commit, bad.Head.Commit, second.Head.Commit = "abc1234", "abc1234", "abc1234"
-	for range 2 { // the second time replaces the rows of the first
+	for _, commit := range []string{"old", "new"} { // the second replaces the rows of the first
+		good.Head.Commit, bad.Head.Commit, second.Head.Commit = commit, commit, commit
 		if err := report.Merge(file, []check.Verdict{good, bad}); err != nil {
 			t.Fatal(err)
 		}
@@ -136,9 +136,9 @@ func TestMerge(t *testing.T) {
 		}
 	}
 	merged := read(t, filepath.Dir(file), "RESULTS.md")
-	for _, row := range []string{"| bank/kill | abc1234 | true | 1 |",
-		"| set/kill | abc1234 | true | 1 |",
-		"| read skew | bank/kill | abc1234 | 1 of 1 | bank |"} {
+	for _, row := range []string{"| bank/kill | true | 1 |",
+		"| set/kill | true | 1 |",
+		"| read skew | bank/kill | 1 of 1 | bank |"} {
 		if strings.Count(merged, row) != 1 {
 			t.Errorf("the row %q is there %d times:\n%s", row, strings.Count(merged, row), merged)
 		}
@@ -149,7 +149,7 @@ func TestMerge(t *testing.T) {
 		t.Fatal(err)
 	}
 	if merged := read(t, filepath.Dir(file), "RESULTS.md"); !strings.Contains(merged,
-		"| bank/kill | abc1234 | unknown | 2 |") {
+		"| bank/kill | unknown | 2 |") {
 		t.Errorf("a cell is not as good as its worst run:\n%s", merged)
 	}
 }

@@ -19,7 +19,8 @@ const (
 	outageTable = "outages"
 )
 
-// Merge puts the verdicts of runs into the tables of RESULTS.md, by cell and commit.
+// Merge puts the verdicts of runs into the tables of RESULTS.md, replacing the rows of the
+// same cell, planted bug or nemesis.
 func Merge(file string, verdicts []check.Verdict) error {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -47,24 +48,22 @@ func merge(text string, verdicts []check.Verdict) (string, error) {
 	}
 	for i := range verdicts {
 		v := &verdicts[i]
-		commit := or(v.Head.Commit, "unknown")
 		if v.Head.Bug != "" {
-			add(kills, row(v.Head.Bug, v.Head.Cell, commit), v)
+			add(kills, row(v.Head.Bug), v)
 			continue
 		}
-		add(cells, row(v.Head.Cell, commit), v)
-		add(outages, row(or(v.Head.Nemesis, "none"), commit), v)
+		add(cells, row(v.Head.Cell), v)
+		add(outages, row(or(v.Head.Nemesis, "none")), v)
 	}
 	var err error
 	for _, t := range []struct {
 		name string
-		keys int
 		rows map[string]*runs
 		rest func(*runs) string
 	}{
-		{cellTable, 2, cells, (*runs).cell},
-		{killTable, 3, kills, (*runs).kill},
-		{outageTable, 2, outages, (*runs).outage},
+		{cellTable, cells, (*runs).cell},
+		{killTable, kills, (*runs).kill},
+		{outageTable, outages, (*runs).outage},
 	} {
 		rows := map[string]string{}
 		for key, r := range t.rows {
@@ -72,15 +71,15 @@ func merge(text string, verdicts []check.Verdict) (string, error) {
 				rows[key] = rest
 			}
 		}
-		if text, err = replaceRows(text, t.name, t.keys, rows); err != nil {
+		if text, err = replaceRows(text, t.name, rows); err != nil {
 			return "", err
 		}
 	}
 	return text, nil
 }
 
-// replaceRows puts rows into a table; the first cells of a row are its key.
-func replaceRows(text, table string, keys int, rows map[string]string) (string, error) {
+// replaceRows puts rows into a table; the first cell of a row is its key.
+func replaceRows(text, table string, rows map[string]string) (string, error) {
 	begin, end := "<!-- "+table+" -->\n", "<!-- /"+table+" -->"
 	before, rest, ok1 := strings.Cut(text, begin)
 	body, after, ok2 := strings.Cut(rest, end)
@@ -91,10 +90,10 @@ func replaceRows(text, table string, keys int, rows map[string]string) (string, 
 	var kept []string
 	for _, l := range lines[2:] {
 		cells := strings.Split(l, "|")
-		if len(cells) <= keys {
+		if len(cells) < 2 {
 			continue
 		}
-		if _, replaced := rows[strings.Join(cells[:keys+1], "|")+"|"]; !replaced {
+		if _, replaced := rows[row(strings.TrimSpace(cells[1]))]; !replaced {
 			kept = append(kept, l)
 		}
 	}
@@ -106,7 +105,7 @@ func replaceRows(text, table string, keys int, rows map[string]string) (string, 
 }
 
 // row makes the key of a row.
-func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |" }
+func row(key string) string { return "| " + key + " |" }
 
 // runs are the runs of one row.
 type runs struct{ all []*check.Verdict }
@@ -162,7 +161,8 @@ func (r *runs) kill() string {
 		}
 	}
 	slices.Sort(by)
-	return fmt.Sprintf(" %d of %d | %s | %s |", r.count(check.False), len(r.all),
+	return fmt.Sprintf(" %s | %d of %d | %s | %s |", r.all[0].Head.Cell, r.count(check.False),
+		len(r.all),
 		or(strings.Join(by, ", "), "not caught"), quantile(lengths, 0.5).Round(time.Second))
 }
 

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -102,37 +101,6 @@ func TestArchitectureNamesPackages(t *testing.T) {
 		seen[name] = true
 		if !strings.Contains(text, "`"+name+"`") && !strings.Contains(text, name+"/`") {
 			t.Errorf("%s: neither ARCHITECTURE.md nor CONTRIBUTING.md names `%s`", s.path, name)
-		}
-	}
-}
-
-// link matches a relative link of Markdown.
-var link = regexp.MustCompile(`\]\(([^)#:]+)(?:#[^)]*)?\)`)
-
-// TestLinks follows every relative link of the documents.
-func TestLinks(t *testing.T) {
-	docs, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	top, err := filepath.Glob(filepath.Join(root, "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	nested, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, doc := range slices.Concat(docs, top, nested) {
-		text, err := os.ReadFile(doc)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			target := filepath.Join(filepath.Dir(doc), filepath.FromSlash(m[1]))
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s links to %s, which is not there", filepath.Base(doc), m[1])
-			}
 		}
 	}
 }

@@ -400,6 +400,9 @@ func siblings(a, b string) bool {
 	if b == "internal/testcluster" || b == "internal/localcluster" {
 		return a == "bench" || first(a) == "chaos" || a == "e2e"
 	}
+	if a == "e2e" { // uses the recorder and the checkers
+		return first(b) == "chaos"
+	}
 	return first(a) == first(b) && first(a) != "internal"
 }
 

@@ -15,7 +15,7 @@ const protocolRules = `1.1 1.2 1.3 1.4 1.6 1.7 1.8 1.9 1.10 1.11 1.13 2.1 2.2 2.
 
 var (
 	ruleNumber = regexp.MustCompile(`^\d+\.\d+$`)
-	namedTest  = regexp.MustCompile("`([a-z/.]+)` `(Test\\w*)(?:/([^`]+))?`")
+	namedTest  = regexp.MustCompile("`([a-z0-9/.]+)` `(Test\\w*)(?:/([^`]+))?`")
 )
 
 // TestProtocolTests holds docs/PROTOCOL_TESTS.md to the tree: each scenario has a row, each row

@@ -44,24 +44,34 @@ func TestMakefileTargets(t *testing.T) {
 	}
 }
 
-// TestContinuousIntegration wants every step in .ci/run, and none that may fail unseen.
+// TestContinuousIntegration wants every suite in .ci/steps, and none that may fail unseen.
 func TestContinuousIntegration(t *testing.T) {
-	text := readLines(t, ".ci/run")
-	var steps []string
-	for _, l := range text {
-		if f := strings.Fields(l); len(f) > 2 && f[0] == "step" {
-			steps = append(steps, f[1])
+	text := strings.Join(readLines(t, ".ci/steps"), "\n")
+	for _, want := range []string{`(?m)^gate .* make test$`, `(?m)^gate .* make size$`,
+		`(?m)^gate .* make compat\b`, "make race SHORT", `(?m)^gate .* make chaos-cell\b`,
+		"gofmt", " vet ", "buf lint", "generate-check", "lint-new", "make quickstart ", "make tck ",
+		"chaos-sim", "chaos-ci", "test-integration", "test-drift", "test-full", "test-simd",
+		"test-deploy", "test-install", "e2e-backup", "e2e-gateway", "e2e-rebalance", "e2e-security",
+		"e2e-upgrade"} {
+		if !regexp.MustCompile(want).MatchString(text) {
+			t.Errorf(".ci/steps has no step that matches %s", want)
 		}
 	}
-	for _, want := range []string{"tools", "gofmt", "vet", "buf-lint", "generate", "build", "size",
-		"lint-new", "test", "integration", "race", "quickstart"} {
-		if !slices.Contains(steps, want) {
-			t.Errorf(".ci/run has no step %s", want)
-		}
+	if strings.Contains(text+strings.Join(readLines(t, ".ci/run"), "\n"), "|| true") {
+		t.Error(".ci has a step that cannot fail")
 	}
-	for i, l := range text {
-		if strings.Contains(l, "|| true") {
-			t.Errorf(".ci/run:%d: a step that cannot fail", i+1)
+}
+
+// TestShortRaceTestsExist keeps a renamed test from dropping out of the gate.
+func TestShortRaceTestsExist(t *testing.T) {
+	steps := strings.Join(readLines(t, ".ci/steps"), "\n")
+	names := regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(steps, -1)
+	if len(names) == 0 {
+		t.Fatal(".ci/steps names no test")
+	}
+	for _, name := range names {
+		if !hasTest("node", name, "") {
+			t.Errorf(".ci/steps names %s, which is not in package node", name)
 		}
 	}
 }

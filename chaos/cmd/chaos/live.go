@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -45,7 +46,7 @@ func (c *command) parse(name string, args []string) (*flags, error) {
 	set.Float64Var(&f.MinRate, "min-rate", 100, "operations a second that the clean phase must have")
 	set.StringVar(&f.Out, "out", "", "directory of the run; must not hold one")
 	set.StringVar(&f.Commit, "commit", "unknown", "commit of the code")
-	set.StringVar(&f.cell, "cell", "W7/kill", "the one cell (cell)")
+	set.StringVar(&f.cell, "cell", "W7/kill", "cells, separated by commas (cell)")
 	set.StringVar(&f.part, "part", "1/12", "part of the matrix (nightly)")
 	set.StringVar(&f.root, "root", ".chaos", "directory of all runs (ci, nightly)")
 	set.StringVar(&f.results, "results", "", "file whose tables get the verdicts")
@@ -123,8 +124,15 @@ func (f *flags) cells(name string) ([]cell.Cell, error) {
 	case "nightly":
 		return cell.Part(f.part)
 	case "cell":
-		of, err := cell.ParseCell(f.cell)
-		return []cell.Cell{of}, err
+		var cells []cell.Cell
+		for name := range strings.SplitSeq(f.cell, ",") {
+			of, err := cell.ParseCell(name)
+			if err != nil {
+				return nil, err
+			}
+			cells = append(cells, of)
+		}
+		return cells, nil
 	case "campaign":
 		return lossCells(f.kind, f.campaignRounds), nil
 	}

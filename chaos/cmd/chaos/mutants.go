@@ -33,6 +33,7 @@ func (c *command) mutants(ctx context.Context, args []string) int {
 	set.SetOutput(c.errs)
 	set.StringVar(&bugs, "bugs", "", "bugs, separated by commas; all by default")
 	set.StringVar(&part, "part", "1/1", "part of the trials")
+	plant := set.Bool("plant", true, "also run each cell with its bug")
 	set.IntVar(&seeds, "seeds", 3, "runs of each")
 	set.StringVar(&m.Commit, "commit", "unknown", "commit of the code")
 	set.StringVar(&m.Root, "root", ".chaos", "directory of all runs")
@@ -42,11 +43,12 @@ func (c *command) mutants(ctx context.Context, args []string) int {
 	if err := set.Parse(args); err != nil {
 		return exitUsage
 	}
+	m.CleanOnly = !*plant
 	for seed := range seeds {
 		m.Seeds = append(m.Seeds, uint64(seed)+1)
 	}
 	var err error
-	if m.Trials, err = trials(bugs, part); err == nil {
+	if m.Trials, err = trials(bugs, part); err == nil && *plant {
 		err = checkBins()
 	}
 	if err != nil {
