@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/bench/peers"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // etcdVersion is the version that figures are compared with.
@@ -100,7 +101,7 @@ func healthy(ctx context.Context, addr string) error {
 				return nil
 			}
 		}
-		if err := pause(ctx, 100*time.Millisecond); err != nil {
+		if err := pace.Sleep(ctx, 100*time.Millisecond); err != nil {
 			return fmt.Errorf("etcd at %s: %w", addr, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/internal/localcluster"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // idleBench measures what nodes cost that nobody asks anything.
@@ -76,12 +77,12 @@ func (b *idleBench) measure(ctx context.Context, shards int) (f idleFigures, err
 		return f, err
 	}
 	defer func() { err = errors.Join(err, c.stop()) }()
-	if err := pause(ctx, b.settle); err != nil {
+	if err := pace.Sleep(ctx, b.settle); err != nil {
 		return f, err
 	}
 	before, err := lookIdle(ctx, c)
 	if err == nil {
-		err = pause(ctx, b.window)
+		err = pace.Sleep(ctx, b.window)
 	}
 	if err != nil {
 		return f, err
@@ -162,15 +163,5 @@ func (b *idleBench) print(results []idleFigures) {
 		}
 		fmt.Fprintf(b.out, "%-8d %-28s %8.1f %8s %10d %12.0f %7.0f%%\n", f.Shards, nodes, f.Worst, bar,
 			f.Elections, f.Frames, f.Others)
-	}
-}
-
-// pause waits, unless ctx ends.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }

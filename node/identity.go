@@ -10,6 +10,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/group"
 )
 
@@ -37,7 +38,7 @@ func (n *Node) refuseTwin(ctx context.Context) error {
 				peers = append(peers, m.Peer().ID)
 			}
 		}
-		if len(peers) > 0 || time.Since(began) > twinWithin || !sleep(ctx, retryPause) {
+		if len(peers) > 0 || time.Since(began) > twinWithin || pace.Sleep(ctx, retryPause) != nil {
 			break
 		}
 	}

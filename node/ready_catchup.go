@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/cluster"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/rebalance"
 )
 
@@ -23,7 +24,7 @@ func (n *Node) awaitReplicas(ctx context.Context) {
 				return
 			}
 		}
-		if !sleep(ctx, pause) {
+		if pace.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/rebalance"
 )
 
@@ -51,19 +52,9 @@ func (n *Node) survey(ctx context.Context) *rebalance.Survey {
 func (n *Node) settledSurvey(ctx context.Context) *rebalance.Survey {
 	for began := time.Now(); ; {
 		s := n.survey(ctx)
-		if !s.Electing() || time.Since(began) > time.Second || !sleep(ctx, longRetryPause) {
+		if !s.Electing() || time.Since(began) > time.Second || pace.Sleep(ctx, longRetryPause) != nil {
 			return s
 		}
-	}
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }
 
@@ -73,7 +64,7 @@ func (n *Node) rebalances(snap *cluster.Snapshot) bool {
 
 // runPlacement starts planned steps while this node leads the meta group.
 func (n *Node) runPlacement(ctx context.Context) {
-	for n.opts.RebalanceInterval > 0 && sleep(ctx, n.opts.RebalanceInterval) {
+	for n.opts.RebalanceInterval > 0 && pace.Sleep(ctx, n.opts.RebalanceInterval) == nil {
 		n.downFor()
 		if n.meta.leading.Term() == 0 || !n.rebalances(n.meta.state.Snapshot()) {
 			continue

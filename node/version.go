@@ -8,6 +8,7 @@ import (
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // supportedVersion is the newest cluster version that this node advertises.
@@ -91,7 +92,7 @@ func (n *Node) founderVersion(ctx context.Context, id string) cluster.Version {
 		if m := n.memberVersions(ctx, []string{id})[0]; m.GetError() == "" {
 			return cluster.Version(m.GetMaxClusterVersion())
 		}
-		if !sleep(ctx, longRetryPause) {
+		if pace.Sleep(ctx, longRetryPause) != nil {
 			n.logger.Warn("a founder's version is unknown; starting at the base cluster version",
 				"founder", id)
 			return cluster.VersionBase

@@ -8,6 +8,7 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/group"
 	"github.com/codegraphdb/codegraph/node/views"
 )
@@ -65,7 +66,7 @@ func (n *Node) refreshMeta(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for n.current.Load() { // a meta replica that is being replaced knows no members for a moment
-		if voters, _ := n.meta.members(); len(voters) > 0 || !sleep(ctx, retryPause) {
+		if voters, _ := n.meta.members(); len(voters) > 0 || pace.Sleep(ctx, retryPause) != nil {
 			break
 		}
 	}

@@ -265,13 +265,3 @@ func (s *Shard) Digest() (Digest, int64) {
 	rows, d := s.st.total()
 	return d, rows
 }
-
-// SlotDigest returns the digest and the number of rows of one slot.
-func (s *Shard) SlotDigest(slot graph.Slot) (Digest, int64) {
-	s.apply.Lock()
-	defer s.apply.Unlock()
-	if ss := s.st.slots[slot]; ss != nil {
-		return ss.digest, ss.rows
-	}
-	return Digest{}, 0
-}

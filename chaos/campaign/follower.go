@@ -14,6 +14,7 @@ import (
 	writev1 "github.com/codegraphdb/codegraph/api/codegraph/write/v1"
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/chaos/workload"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -83,7 +84,7 @@ func (r *run) users(ctx context.Context) (out []*user, err error) {
 
 // run writes, reads strongly and reads otherwise in turn.
 func (u *user) run(ctx context.Context) {
-	for n := 0; sleep(ctx, userPace) == nil; n++ {
+	for n := 0; pace.Sleep(ctx, userPace) == nil; n++ {
 		began := time.Now()
 		err := u.ask(context.WithoutCancel(ctx), n)
 		u.slowest = max(u.slowest, time.Since(began))
@@ -127,7 +128,7 @@ func (r *run) loseFollower(ctx context.Context, round int) error {
 		return errors.Join(err, fmt.Errorf("%d nodes were killed", killed))
 	}
 	r.Log("follower %d: %s", round, rig.Name(node))
-	if err := sleep(ctx, followerOff); err != nil {
+	if err := pace.Sleep(ctx, followerOff); err != nil {
 		return err
 	}
 	if err := r.rig.Revive(node); err != nil {
@@ -147,7 +148,7 @@ func (r *run) idle(ctx context.Context) (int, error) {
 				return i, nil
 			}
 		}
-		if sleep(ctx, 100*time.Millisecond) != nil {
+		if pace.Sleep(ctx, 100*time.Millisecond) != nil {
 			return 0, fmt.Errorf("every node leads something: %v, meta %d, %w", leads, meta, err)
 		}
 	}

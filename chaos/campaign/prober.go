@@ -15,6 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/chaos/workload"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -85,7 +86,7 @@ func (p *prober) run(ctx context.Context) {
 	defer under.Wait()
 	start := time.Now()
 	for n := 0; ; n++ {
-		if sleep(ctx, time.Until(start.Add(time.Duration(n)*probeEvery))) != nil {
+		if pace.Sleep(ctx, time.Until(start.Add(time.Duration(n)*probeEvery))) != nil {
 			return
 		}
 		for _, shard := range p.shards {
@@ -152,15 +153,6 @@ func (p *prober) warm(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // ledBy lists the shards that a node leads.

@@ -16,6 +16,7 @@ import (
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -151,7 +152,7 @@ func (r *run) serves(ctx context.Context, client *codegraph.Client, node int, be
 	_, err := client.GetSymbol(ctx, &queryv1.GetSymbolRequest{Ref: codegraph.Ref(stateKey(0, 0, 0)),
 		Options: &queryv1.ReadOptions{Mode: queryv1.ReadMode_READ_MODE_SNAPSHOT}})
 	for err == nil && !r.rig.Status(ctx)[node].Ready {
-		err = sleep(ctx, 20*time.Millisecond)
+		err = pace.Sleep(ctx, 20*time.Millisecond)
 	}
 	return time.Since(began), err
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // Options describe a chunk's run inside of a sandbox.
@@ -122,7 +123,7 @@ func (r *run) lose(ctx context.Context, p *prober, round int) error {
 		return err
 	}
 	// Any phase of heartbeats and elections.
-	if err := sleep(ctx, time.Duration(r.rng.IntN(500))*time.Millisecond); err != nil {
+	if err := pace.Sleep(ctx, time.Duration(r.rng.IntN(500))*time.Millisecond); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, outageMost)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/chaos/nemesis"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // span is a range of durations.
@@ -40,11 +41,11 @@ func (r *run) more(n int, end time.Time) bool {
 func (r *run) faults(ctx context.Context) error {
 	end := time.Now().Add(r.opts.Time)
 	if r.nemesis == nil {
-		return sleep(ctx, r.opts.Time)
+		return pace.Sleep(ctx, r.opts.Time)
 	}
 	_, calm := r.opts.spans()
 	for n := 0; r.more(n, end); n++ {
-		if err := sleep(ctx, r.draw(calm)); err != nil {
+		if err := pace.Sleep(ctx, r.draw(calm)); err != nil {
 			return err
 		}
 		r.fallen()
@@ -70,7 +71,7 @@ func (r *run) fault(ctx context.Context, f *nemesis.Fault) error {
 	began := f.Begin(ctx)
 	if began == nil {
 		fault, _ := r.opts.spans()
-		_ = sleep(ctx, max(f.Least, r.draw(fault))) // it is healed in any case
+		_ = pace.Sleep(ctx, max(f.Least, r.draw(fault))) // it is healed in any case
 	}
 	effect, note, ended := f.End(ctx)
 	if began != nil {

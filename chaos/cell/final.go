@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/check"
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/chaos/workload"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // final reads everything once through each node, through all at the same time, and compares all
@@ -57,7 +58,7 @@ func (r *run) digests(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, evenWithin)
 	defer cancel()
 	for !r.compare(ctx) {
-		if sleep(ctx, pollDigests) != nil {
+		if pace.Sleep(ctx, pollDigests) != nil {
 			return
 		}
 	}

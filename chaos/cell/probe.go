@@ -15,6 +15,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/check"
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -108,7 +109,7 @@ func (r *run) probe(ctx context.Context, client *codegraph.Client) {
 	start := r.rec.Since()
 	for n := 0; ; n++ {
 		due := start + time.Duration(n)*probeEvery
-		if sleep(ctx, due-r.rec.Since()) != nil {
+		if pace.Sleep(ctx, due-r.rec.Since()) != nil {
 			return
 		}
 		for _, p := range r.probes {

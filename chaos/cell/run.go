@@ -20,6 +20,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/report"
 	"github.com/codegraphdb/codegraph/chaos/rig"
 	"github.com/codegraphdb/codegraph/chaos/workload"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -149,7 +150,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	defer t.end()
-	if err := sleep(ctx, r.opts.Clean); err != nil {
+	if err := pace.Sleep(ctx, r.opts.Clean); err != nil {
 		return err
 	}
 	r.rec.Phase(history.Faults)
@@ -178,7 +179,7 @@ func (r *run) settle(ctx context.Context, faulty error) {
 	}
 	r.job(job, check.JobDone)
 	r.fallen()
-	_ = sleep(ctx, settleFor)
+	_ = pace.Sleep(ctx, settleFor)
 	r.fallen()
 }
 
@@ -205,13 +206,4 @@ func used() time.Duration {
 		}
 	}
 	return sum.Round(100 * time.Millisecond)
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/chaos/rig"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // How long it is from one transfer of a leader to the next.
@@ -42,7 +43,7 @@ func transferLeaders(n *Nemesis, ctx context.Context) (*Fault, error) {
 			err := once()
 			go func() {
 				var last error
-				for wait(ctx, transferLeast+rand.N(transferMost-transferLeast)) == nil {
+				for pace.Sleep(ctx, transferLeast+rand.N(transferMost-transferLeast)) == nil {
 					if err := once(); err != nil && ctx.Err() == nil {
 						last = err // one refusal is no reason to stop
 					}
@@ -62,15 +63,6 @@ func transferLeaders(n *Nemesis, ctx context.Context) (*Fault, error) {
 			}
 			return effect, note, nil
 		}}, err
-}
-
-func wait(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // shards lists the shards.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/chaos/rig"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 func rotLog(n *Nemesis, _ context.Context) (*Fault, error) {
@@ -124,7 +125,7 @@ func (n *Nemesis) repair(ctx context.Context, node int, id string, effect histor
 				effect["replaced"]++
 			}
 		}
-		if err := wait(ctx, 100*time.Millisecond); err != nil {
+		if err := pace.Sleep(ctx, 100*time.Millisecond); err != nil {
 			return "", false, err
 		}
 	}

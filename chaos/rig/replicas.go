@@ -9,11 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"cloud.google.com/go/longrunning/autogen/longrunningpb"
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // NodeID returns the id of node i, of the process that runs now: a node whose disk was wiped comes
@@ -30,7 +30,7 @@ func (r *Rig) NodeID(ctx context.Context, i int, not ...string) (string, error) 
 				return n.GetId(), nil
 			}
 		}
-		if pause(ctx, pollEvery) != nil {
+		if pace.Sleep(ctx, pollEvery) != nil {
 			return "", fmt.Errorf("rig: no node is known at the address of %s: %v", Name(i), err)
 		}
 	}
@@ -197,16 +197,6 @@ func (r *Rig) WaitOperator(ctx context.Context, name string) error {
 			last.GetStep(), last.GetError(), err)
 	}
 	return nil
-}
-
-// pause sleeps, unless ctx ends.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // Transfer asks that another node leads a shard, or the meta group, and tells whether that was so.

@@ -16,6 +16,7 @@ import (
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
 	writev1 "github.com/codegraphdb/codegraph/api/codegraph/write/v1"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // call is one call between two machines, as each end sees it.
@@ -171,8 +172,8 @@ func (n *network) begin(ctx context.Context, w way) (*call, error) {
 	}
 	if !src.up || srv == nil && !(!dst.up && dst.silent) {
 		n.mu.Unlock()
-		if err := sleep(ctx, there.delay()+back.delay()); err != nil {
-			return nil, status.FromContextError(err).Err()
+		if pace.Sleep(ctx, there.delay()+back.delay()) != nil {
+			return nil, status.FromContextError(ctx.Err()).Err()
 		}
 		return nil, status.Error(codes.Unavailable, "sim: connection refused")
 	}

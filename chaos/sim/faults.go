@@ -10,6 +10,7 @@ import (
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/chaos/history"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // fault is something that can be done to a cluster, and be taken back.
@@ -237,7 +238,7 @@ func transfer(w *world, r *rand.Rand) ([]string, func() history.Effect) {
 	ctx, stop := context.WithCancel(context.Background())
 	var loop sync.WaitGroup
 	loop.Go(func() {
-		for sleep(ctx, pause) == nil {
+		for pace.Sleep(ctx, pause) == nil {
 			soon, cancel := context.WithTimeout(ctx, transferWithin)
 			resp, _ := c.TransferLeader(soon, &adminv1.TransferLeaderRequest{AllShards: true})
 			cancel()
@@ -322,14 +323,14 @@ func (w *world) withClients(name string) (out [][2]string) {
 func (w *world) rage(ctx context.Context, r *rand.Rand, until time.Time) {
 	all := w.plan.kinds()
 	for {
-		if sleep(ctx, time.Duration(100+r.IntN(1500))*time.Millisecond) != nil {
+		if pace.Sleep(ctx, time.Duration(100+r.IntN(1500))*time.Millisecond) != nil {
 			return
 		}
 		f := all[r.IntN(len(all))]
 		targets, end := f.do(w, r)
 		open := w.rec.Fault(f.kind, targets...)
 		lasts := time.Duration(200+r.IntN(3500)) * time.Millisecond
-		_ = sleep(ctx, max(200*time.Millisecond, min(lasts, time.Until(until))))
+		_ = pace.Sleep(ctx, max(200*time.Millisecond, min(lasts, time.Until(until))))
 		effect := end()
 		w.effects.add(f.kind, effect)
 		open.End(effect, "")

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // network connects the machines of a simulation. There are no bytes of connections on it but the
@@ -191,8 +193,8 @@ func (n *network) knock(ctx context.Context, from, addr string) (net.Conn, error
 			}
 		}
 	}
-	if err := sleep(ctx, there.delay()+back.delay()); err != nil {
-		return nil, err
+	if pace.Sleep(ctx, there.delay()+back.delay()) != nil {
+		return nil, ctx.Err()
 	}
 	n.mu.Lock()
 	src, dst := n.hostLocked(from), n.hostLocked(to)
@@ -293,17 +295,6 @@ func (address) Network() string { return "sim" }
 
 // String implements net.Addr.
 func (a address) String() string { return string(a) }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
 
 // run runs f in a goroutine that has run another one before, if there is one.
 func (n *network) run(f func()) {

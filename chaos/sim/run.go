@@ -14,6 +14,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/check"
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/chaos/workload"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // Result is what became of a seed.
@@ -156,7 +157,7 @@ func (w *world) traffic(ctx context.Context, works []*work) error {
 			return err
 		}
 	}
-	_ = sleep(ctx, w.plan.Clean)
+	_ = pace.Sleep(ctx, w.plan.Clean)
 	w.rec.Phase(history.Faults)
 	endReshard := w.reshard(ctx)
 	w.rage(ctx, rand.New(rand.NewPCG(w.plan.Seed, 4)), w.began.Add(w.plan.Faults))
@@ -191,7 +192,7 @@ func (w *world) employ(stop, ctx context.Context, k *work, i uint64, all *sync.W
 			defer worker.Close()
 			for stop.Err() == nil {
 				k.Op(ctx, worker)
-				_ = sleep(stop, w.pause(worker.Rand, k.weight))
+				_ = pace.Sleep(stop, w.pause(worker.Rand, k.weight))
 			}
 		})
 	}
@@ -218,7 +219,7 @@ func (w *world) missing() int {
 // belong to a cluster that is whole.
 func (w *world) finishTraffic(ctx context.Context) {
 	pause := max(2*time.Second, w.plan.Until-time.Since(w.began))
-	for sleep(ctx, pause) == nil && w.missing() > 0 {
+	for pace.Sleep(ctx, pause) == nil && w.missing() > 0 {
 		pause = 100 * time.Millisecond
 	}
 }
@@ -249,7 +250,7 @@ func (w *world) digests(ctx context.Context) error {
 		if err == nil && workload.RecordShards(w.rec, shards) {
 			return nil
 		}
-		if serr := sleep(ctx, 200*time.Millisecond); serr != nil {
+		if serr := pace.Sleep(ctx, 200*time.Millisecond); serr != nil {
 			return fmt.Errorf("replicas are not even after the heal: %w", errors.Join(err, serr))
 		}
 	}

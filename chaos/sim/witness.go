@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // witnessPause is how long a witness rests between two operations.
@@ -43,7 +44,7 @@ func (w *world) witness(node int) (end func()) {
 			w.send(ctx, k, w.plan.Writers|1, []int{node}, &all) // odd ones only read
 		}
 		all.Go(func() {
-			for i := 0; i < writersElsewhere && sleep(ctx, nextWriter) == nil; i++ {
+			for i := 0; i < writersElsewhere && pace.Sleep(ctx, nextWriter) == nil; i++ {
 				w.send(ctx, k, 0, others, &all)
 			}
 		})
@@ -71,7 +72,7 @@ func (w *world) send(ctx context.Context, k *work, id int, nodes []int, all *syn
 	}
 	all.Go(func() {
 		defer worker.Close()
-		for sleep(ctx, witnessPause) == nil {
+		for pace.Sleep(ctx, witnessPause) == nil {
 			op, cancel := ctx, func() {}
 			if worker.Writes {
 				w.witnessed.Add(1)

@@ -18,6 +18,7 @@ import (
 	"github.com/codegraphdb/codegraph/chaos/history"
 	"github.com/codegraphdb/codegraph/chaos/workload"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // world is one simulated cluster with its clients.
@@ -105,7 +106,7 @@ func (w *world) healthy(ctx context.Context) error {
 		if len(bad) == 0 {
 			return nil
 		}
-		if err := sleep(ctx, 50*time.Millisecond); err != nil {
+		if err := pace.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return fmt.Errorf("the cluster is not healthy: %v: %w", bad, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -38,7 +39,7 @@ func (a *app) awaitTask(ctx context.Context, c *codegraph.Client, task *adminv1.
 	same := func(t *adminv1.BackupTask) bool { return t.GetRequestId() == task.GetRequestId() }
 	for task.GetState() == taskRunning {
 		bar.line(fmt.Sprintf("# %s: %s %s", task.GetKind(), taskProgress(task), task.GetError()))
-		pause(ctx, taskPoll)
+		_ = pace.Sleep(ctx, taskPoll)
 		status, err := c.BackupStatus(ctx)
 		if err != nil {
 			return nil, graph.Errorf("", graph.KindOf(err), "stopped waiting: %w", err).

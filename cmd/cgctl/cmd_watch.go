@@ -14,6 +14,7 @@ import (
 	"github.com/codegraphdb/codegraph/cmd/cgctl/saves"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 func (a *app) watchCommand() *cobra.Command {
@@ -103,7 +104,7 @@ func (w *watch) take(ctx context.Context, b *saves.Batch) (err error) {
 			return err
 		}
 		w.app.note("ingest failed, retrying: %v", err)
-		pause(ctx, lookAgain)
+		_ = pace.Sleep(ctx, lookAgain)
 		err = nil
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -34,7 +35,7 @@ func hold(ctx context.Context, c *codegraph.Client, job *adminv1.Job) *held {
 		Attempt: job.GetAttempt(), Progress: &adminv1.JobProgress{}}}
 	h.ctx, h.cancel = context.WithCancelCause(ctx)
 	h.beat.Go(func() {
-		for pause(h.ctx, renewJobEvery); h.ctx.Err() == nil; pause(h.ctx, renewJobEvery) {
+		for pace.Sleep(h.ctx, renewJobEvery) == nil {
 			_ = h.renew() // what matters ends ctx; the rest may pass
 		}
 	})

@@ -19,6 +19,7 @@ import (
 	"github.com/codegraphdb/codegraph/gateway/tools"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/localcluster"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // The files through which the agents of one directory cooperate. The kernel releases the locks of a
@@ -102,7 +103,7 @@ func (l *localGraph) openLock(name string) (*os.File, error) {
 
 // awaitLock returns false if the context ends first.
 func awaitLock(ctx context.Context, f *os.File, how int) bool {
-	for ; ctx.Err() == nil; pause(ctx, localPoll) {
+	for ; ctx.Err() == nil; _ = pace.Sleep(ctx, localPoll) {
 		if unix.Flock(int(f.Fd()), how|unix.LOCK_NB) == nil {
 			return true
 		}
@@ -130,7 +131,7 @@ func (l *localGraph) lead(ctx context.Context) {
 		}
 		l.app.note("retrying in %v: %v", rest, err)
 		l.setStatus("ingest failed and will be retried: " + err.Error())
-		pause(ctx, rest)
+		_ = pace.Sleep(ctx, rest)
 	}
 }
 
@@ -162,7 +163,7 @@ func (l *localGraph) watch(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {
-		for ; ctx.Err() == nil; pause(ctx, time.Second) {
+		for ; ctx.Err() == nil; _ = pace.Sleep(ctx, time.Second) {
 			if node.Exited(0) {
 				cancel(fmt.Errorf("the node exited; see %s", node.LogFile(0)))
 			}
@@ -245,7 +246,7 @@ func (l *localGraph) backend(ctx context.Context) (*codegraph.Client, string, er
 	defer cancel()
 	status := l.status()
 	for ; status == statusIngesting && wait.Err() == nil; status = l.status() {
-		pause(wait, localPoll)
+		_ = pace.Sleep(wait, localPoll)
 	}
 	client, err := l.client(ctx)
 	if status == statusReady {

@@ -12,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const placementPoll = 500 * time.Millisecond
@@ -53,7 +54,7 @@ func (a *app) awaitPlacement(ctx context.Context, c *codegraph.Client, change *p
 	defer bar.end()
 	for !change.done(p) {
 		bar.line("# " + waitingFor(p))
-		pause(ctx, placementPoll)
+		_ = pace.Sleep(ctx, placementPoll)
 		next, err := c.Placement(ctx)
 		if err != nil {
 			return graph.Errorf("", graph.KindOf(err), "stopped waiting with %s: %w", waitingFor(p), err).

@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest"
 	"github.com/codegraphdb/codegraph/ingest/checkout"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
@@ -40,7 +41,7 @@ func (w *worker) run(ctx context.Context, idle time.Duration) error {
 			if !graph.IsKind(err, graph.KindUnavailable) {
 				return err
 			}
-			pause(ctx, lookAgain)
+			_ = pace.Sleep(ctx, lookAgain)
 		case resp.GetJob() != nil:
 			w.do(ctx, resp.GetJob())
 			since = time.Now()
@@ -50,13 +51,6 @@ func (w *worker) run(ctx context.Context, idle time.Duration) error {
 		}
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // do does a job and says what came of it.
@@ -152,7 +146,7 @@ func (w *worker) follow(h *held, clone *checkout.Clone, line []string) (string, 
 		default:
 			failed++
 		}
-		pause(h.ctx, lookAgain)
+		_ = pace.Sleep(h.ctx, lookAgain)
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -122,7 +123,7 @@ func (k *kubelet) startLoad() func() {
 	var all sync.WaitGroup
 	written := 0
 	all.Go(func() {
-		for ; sleep(ctx, 100*time.Millisecond); written++ {
+		for ; pace.Sleep(ctx, 100*time.Millisecond) == nil; written++ {
 			rows, err := client.Query(context.Background(),
 				&queryv1.ExecuteRequest{Query: "CREATE (:Load)"})
 			if err == nil {

@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // gitHost is the name in net/http/httptest's certificate. Pods resolve it to the test's server.
@@ -41,7 +43,7 @@ func startKubelet(t *testing.T) *kubelet {
 	ctx, cancel := context.WithCancel(context.Background())
 	var all sync.WaitGroup
 	all.Go(func() {
-		for seen := map[string]bool{}; sleep(ctx, 300*time.Millisecond); {
+		for seen := map[string]bool{}; pace.Sleep(ctx, 300*time.Millisecond) == nil; {
 			for _, s := range k.sync(seen) {
 				all.Go(func() { k.runPod(ctx, s) })
 			}
@@ -53,15 +55,6 @@ func startKubelet(t *testing.T) *kubelet {
 		must(t, service.Close())
 	})
 	return k
-}
-
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // sync stops deleted pods and returns the new ones, each bound to its own host.

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const restartBackoff = 5 * time.Second
@@ -53,7 +55,7 @@ func (s *sandbox) run(ctx context.Context) error {
 		}
 		if ctx.Err() == nil && s.deleted.Err() == nil {
 			s.report("Running", fields{"waiting": fields{"reason": "CrashLoopBackOff"}})
-			sleep(s.deleted, restartBackoff)
+			_ = pace.Sleep(s.deleted, restartBackoff)
 		}
 	}
 	return nil
@@ -81,7 +83,7 @@ func (s *sandbox) supervise(ctx context.Context, cmd *exec.Cmd) {
 	startup, liveness := prober{probe: c.StartupProbe}, prober{probe: c.LivenessProbe}
 	readiness := prober{probe: c.ReadinessProbe}
 	for s.deleted.Err() == nil && !startup.failed() && !liveness.failed() {
-		if !sleep(alive, 100*time.Millisecond) || ctx.Err() != nil {
+		if pace.Sleep(alive, 100*time.Millisecond) != nil || ctx.Err() != nil {
 			return
 		}
 		if !startup.passed {
@@ -95,9 +97,9 @@ func (s *sandbox) supervise(ctx context.Context, cmd *exec.Cmd) {
 		}
 	}
 	preStop := c.Lifecycle.PreStop.Sleep.Seconds
-	sleep(alive, time.Duration(preStop)*time.Second)
+	_ = pace.Sleep(alive, time.Duration(preStop)*time.Second)
 	_ = cmd.Process.Signal(syscall.SIGTERM)
-	sleep(alive, time.Duration(s.pod.Spec.TerminationGracePeriodSeconds-preStop)*time.Second)
+	_ = pace.Sleep(alive, time.Duration(s.pod.Spec.TerminationGracePeriodSeconds-preStop)*time.Second)
 }
 
 // prober runs one of a container's probes. A missing probe passes.

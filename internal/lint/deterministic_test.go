@@ -48,6 +48,9 @@ func checkDeterministic(all tree) []finding {
 			if p == "math/rand" || p == "math/rand/v2" || p == "crypto/rand" {
 				out = append(out, s.core(spec, p, "take the number, or a seeded source, as an argument")...)
 			}
+			if p == module+"/internal/pace" {
+				out = append(out, s.core(spec, "internal/pace", "leave waiting to the caller")...)
+			}
 		}
 		if local, ok := s.localName("time"); ok {
 			eachSelector(s.ast, local, func(sel *ast.SelectorExpr) {

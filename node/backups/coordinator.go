@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/backup"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 
 // Run coordinates tasks and starts scheduled ones whenever this node leads the meta group.
 func (s *Service) Run(ctx context.Context) {
-	for sleep(ctx, poll) == nil {
+	for pace.Sleep(ctx, poll) == nil {
 		term, state := s.Term(), s.state()
 		switch b := state.Backups(); {
 		case term == 0:
@@ -59,7 +60,7 @@ func (s *Service) coordinate(ctx context.Context, term uint64, stored cluster.Ba
 	defer cancel()
 	watcher.Go(func() {
 		defer cancel()
-		for sleep(running, reportEvery) == nil {
+		for pace.Sleep(running, reportEvery) == nil {
 			now := s.state().Backups().Running()
 			if s.Term() != term || now == nil || now.Request != t.Request {
 				return
@@ -88,7 +89,7 @@ func (t *task) run(ctx context.Context) error {
 			t.setError(err.Error())
 		}
 		if !transient(err) || attempt == taskAttempts ||
-			sleep(ctx, time.Duration(attempt)*time.Second) != nil {
+			pace.Sleep(ctx, time.Duration(attempt)*time.Second) != nil {
 			return err
 		}
 	}
@@ -140,12 +141,4 @@ func (t *task) update(state cluster.TaskState) *cluster.UpdateBackup {
 	c := &cluster.UpdateBackup{Request: t.Request, BackupProgress: t.progress}
 	c.State = state
 	return c
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err()
 }

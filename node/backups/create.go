@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph/backup"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/reads"
 )
 
@@ -99,7 +100,7 @@ func (t *task) takeCut(ctx context.Context) (*cut, error) {
 	for _, d := range state.Map().Shards {
 		index, closed := t.Views.Closed.Needs(d.ID, view.At)
 		for state.Transactions() && !closed {
-			if t.Views.Hurry(); sleep(ctx, poll) != nil {
+			if t.Views.Hurry(); pace.Sleep(ctx, poll) != nil {
 				return nil, graph.Errorf("", graph.KindUnavailable, "shard %d is unavailable", d.ID)
 			}
 			index, closed = t.Views.Closed.Needs(d.ID, view.At)

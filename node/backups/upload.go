@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -15,7 +14,11 @@ import (
 	"github.com/codegraphdb/codegraph/backup"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
+
+// uploadBurst covers a full block, so that the time spent storing it counts toward its delay.
+const uploadBurst = 8 << 20
 
 // uploadLayer spreads the shards over the nodes. If a replica fails, the next one takes over.
 func (t *task) uploadLayer(ctx context.Context, c *cut, since graph.Timestamp) (
@@ -120,15 +123,14 @@ func (s *Service) upload(ctx context.Context, req *peerv1.UploadShardRequest,
 	}
 	defer func() { _ = view.Close() }()
 
-	due := time.Now()
+	limiter := pace.NewLimiter(float64(req.GetBytesPerSecond()), uploadBurst)
 	w := backup.PartWriter{Archive: archive, Stored: func(b backup.Block, uploaded bool) error {
 		err := send(&peerv1.UploadShardResponse{Digest: b.Digest, Size: b.Size, Rows: b.Rows,
 			Uploaded: uploaded})
-		if rate := req.GetBytesPerSecond(); rate > 0 && err == nil {
-			due = due.Add(time.Duration(uint64(b.Size) * uint64(time.Second) / rate))
-			return sleep(ctx, time.Until(due))
+		if err != nil {
+			return err
 		}
-		return err
+		return limiter.Wait(ctx, int(b.Size))
 	}}
 	commits, err := view.Export(ctx, graph.Timestamp(req.GetSince()), func(key, value []byte) error {
 		return w.Add(ctx, key, value)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/raftlog"
 	"github.com/codegraphdb/codegraph/shard/fetch"
 )
@@ -125,7 +126,7 @@ func (k *Intake) run(ctx context.Context, e *errand, m *fetch.Manifest) {
 		if ctx.Err() != nil || final(err) || empty > emptyTries {
 			break
 		}
-		err = pause(ctx, firstPause<<empty)
+		err = pace.Sleep(ctx, firstPause<<empty)
 	}
 	k.log.Warn("fetch the files of a snapshot", "index", m.Index, "fetched", all, "size", m.Size(),
 		"err", err)
@@ -138,17 +139,6 @@ func final(err error) bool {
 		return true
 	}
 	return false
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // lenderOf is the replica that a manifest names.

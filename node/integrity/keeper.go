@@ -8,6 +8,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // Keeper looks after the replicas of a node.
@@ -124,13 +125,6 @@ func pacer(rate int64) func(context.Context, int) error {
 		if wait < ahead {
 			return ctx.Err()
 		}
-		t := time.NewTimer(wait)
-		defer t.Stop()
-		select {
-		case <-t.C:
-			return nil
-		case <-ctx.Done():
-			return ctx.Err()
-		}
+		return pace.Sleep(ctx, wait)
 	}
 }

@@ -114,7 +114,7 @@ func (s *raftServer) ReadSnapshotFile(ctx context.Context, req *peerv1.ReadSnaps
 		return nil, status.Errorf(codes.NotFound, "node %s holds no replica %q of group %d",
 			s.t.opts.NodeID, req.To, req.GroupId)
 	}
-	if err := s.t.limiter.wait(ctx, int(req.Length)); err != nil {
+	if err := s.t.limiter.Wait(ctx, int(req.Length)); err != nil {
 		return nil, api.Status(err)
 	}
 	data, err := (*g.files.Load()).ReadFile(Range{req.Sum, req.Offset, int(req.Length)})

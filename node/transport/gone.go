@@ -6,6 +6,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -66,7 +68,7 @@ func (t *Transport) lost(node string) {
 				t.replaceLeaders(node)
 				return
 			}
-			if !sleep(t.ctx, gonePause) {
+			if pace.Sleep(t.ctx, gonePause) != nil {
 				return
 			}
 		}
@@ -99,16 +101,4 @@ func (t *Transport) gone(node string) bool {
 	}
 	t.deaths.found(node)
 	return true
-}
-
-// sleep waits, unless ctx ends.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -127,6 +127,9 @@ const ioBuffer = 256 << 10
 // chunkBytes is the size of the parts of a snapshot.
 const chunkBytes = 256 << 10
 
+// bulkBurst is how much snapshot data may leave at once after an idle period: one range of a file.
+const bulkBurst = 1 << 20
+
 func (o Options) withDefaults() Options {
 	t, l := &o.Timeouts, &o.Limits
 	setDefault(&t.Heartbeat, time.Second)

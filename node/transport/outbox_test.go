@@ -82,17 +82,3 @@ func TestOutboxWaitsForTheFirstThatIsDue(t *testing.T) {
 		t.Errorf("run = %v", err)
 	}
 }
-
-func TestLimiterSpacesChunks(t *testing.T) {
-	l := &limiter{rate: 1000}
-	now := time.Unix(100, 0)
-	if d := l.reserve(500, now); d != 0 {
-		t.Errorf("first chunk waits %v", d)
-	}
-	if d := l.reserve(500, now); d != 500*time.Millisecond {
-		t.Errorf("second chunk waits %v, want 500ms", d)
-	}
-	if d := l.reserve(1, now.Add(time.Minute)); d != 0 {
-		t.Errorf("unused time was not forgotten: %v", d)
-	}
-}

@@ -114,7 +114,7 @@ func (f *transfer) sendChunk(
 	ctx context.Context, stream snapshotStream, node string, chunk []byte,
 ) error {
 	t := f.g.t
-	if err := t.limiter.wait(ctx, len(chunk)); err != nil {
+	if err := t.limiter.Wait(ctx, len(chunk)); err != nil {
 		return err
 	}
 	if err := t.intercepted(node, Bulk); err != nil {

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // Transport carries the Raft traffic of all groups of this process.
@@ -21,7 +22,7 @@ type Transport struct {
 	ctx     context.Context // ends with Close
 	cancel  context.CancelCauseFunc
 	wg      sync.WaitGroup
-	limiter *limiter
+	limiter *pace.Limiter
 	began   time.Time // origin of the ticks at which heartbeats leave
 
 	nextID         atomic.Uint64
@@ -46,7 +47,7 @@ func New(opts Options) (*Transport, error) {
 	t := &Transport{
 		opts:    opts,
 		log:     opts.Logger.With("component", "transport"),
-		limiter: &limiter{rate: opts.Limits.BulkRate},
+		limiter: pace.NewLimiter(float64(opts.Limits.BulkRate), bulkBurst),
 		began:   time.Now(),
 		groups:  make(map[uint64]*GroupTransport),
 		peers:   make(map[string]*peer),

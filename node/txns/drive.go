@@ -6,6 +6,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/txn"
 )
 
@@ -214,17 +215,10 @@ func (r *run) event(ctx context.Context, e func(*txn.Coordinator) []txn.Action) 
 func (r *run) time(ctx context.Context) func(*txn.Coordinator) []txn.Action {
 	at, err := r.local.cluster.Draw(ctx)
 	if err != nil {
-		pause(ctx)
+		_ = pace.Sleep(ctx, stepAgain)
 		return (*txn.Coordinator).TimeLost
 	}
 	return func(c *txn.Coordinator) []txn.Action { return c.Time(at) }
-}
-
-func pause(ctx context.Context) {
-	select {
-	case <-time.After(stepAgain):
-	case <-ctx.Done():
-	}
 }
 
 // step sends a request and waits for what became of it. gone says that a one-phase commit has to
@@ -251,7 +245,7 @@ func (r *run) step(ctx context.Context, req *txn.Request) (reply txn.Reply, gone
 	if err != nil {
 		r.local.logger.Debug("a step of a transaction is lost", "transaction", r.id, "step", req.Op,
 			"part", req.Part, "err", err)
-		pause(ctx)
+		_ = pace.Sleep(ctx, stepAgain)
 		reply.Lost = true
 		return reply, false
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/txn"
 )
 
@@ -56,7 +57,7 @@ func (r *run) setShards(shards []uint64) {
 // Drain waits until this node coordinates no two-phase commit on some shards that are held.
 func (l *Local) Drain(ctx context.Context, shards []uint64) error {
 	for l.coordinates(shards) {
-		if pause(ctx); ctx.Err() != nil {
+		if pace.Sleep(ctx, stepAgain) != nil {
 			return graph.Errorf(opStep, graph.KindUnavailable, "transactions are still running")
 		}
 	}

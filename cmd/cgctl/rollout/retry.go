@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -19,7 +20,7 @@ func call[T any](ctx context.Context, f func(context.Context) (T, error)) (T, er
 		soon, cancel := context.WithTimeout(ctx, callTimeout)
 		out, err := f(soon)
 		cancel()
-		if err == nil || n == callTries || !transient(err) || sleep(ctx, pollEvery) != nil {
+		if err == nil || n == callTries || !transient(err) || pace.Sleep(ctx, pollEvery) != nil {
 			return out, err
 		}
 	}
@@ -41,15 +42,6 @@ func transient(err error) bool {
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
-}
-
 // await polls until f succeeds or reports a crash. After the timeout it returns f's last error.
 func await(ctx context.Context, timeout time.Duration, f func() error) error {
 	for deadline := time.Now().Add(timeout); ; {
@@ -57,7 +49,7 @@ func await(ctx context.Context, timeout time.Duration, f func() error) error {
 		if err == nil || isCrash(err) || time.Now().After(deadline) {
 			return err
 		}
-		if err := sleep(ctx, pollEvery); err != nil {
+		if err := pace.Sleep(ctx, pollEvery); err != nil {
 			return err
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"math"
 	"sync"
 	"time"
+
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 const (
@@ -36,7 +38,7 @@ func (r *Rollout) soak(ctx context.Context, in Instance, d time.Duration, limit 
 	probes := r.startProbes(ctx, in, end)
 	last, missed := first, 0
 	for time.Now().Before(end) || missed > 0 {
-		if err := sleep(ctx, sampleEvery); err != nil {
+		if err := pace.Sleep(ctx, sampleEvery); err != nil {
 			return err
 		}
 		next, err := r.sample(ctx, in)
@@ -93,7 +95,7 @@ type probes struct {
 func (r *Rollout) startProbes(ctx context.Context, in Instance, end time.Time) *probes {
 	p := &probes{}
 	p.running.Go(func() {
-		for time.Now().Before(end) && sleep(ctx, probeEvery) == nil {
+		for time.Now().Before(end) && pace.Sleep(ctx, probeEvery) == nil {
 			p.running.Go(func() {
 				ctx, cancel := context.WithTimeout(ctx, callTimeout)
 				defer cancel()

@@ -16,6 +16,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
 // The job table is the only part of the meta state that every release lets a client write (RO3).
@@ -153,7 +154,7 @@ func (s JobStore) Lock(ctx context.Context) (context.Context, Lock, error) {
 			err = graph.Errorf("", graph.KindConflict, "a rollout is running on %s", holder.GetWorker()).
 				WithRemedy("stop it with `cgctl upgrade pause`")
 		default:
-			err = sleep(ctx, pollEvery)
+			err = pace.Sleep(ctx, pollEvery)
 		}
 		if err != nil {
 			return nil, nil, err
@@ -185,7 +186,7 @@ func (l *lease) take(ctx context.Context) (*adminv1.Job, error) {
 // keep renews the lease. After an expiry it continues only if nobody else has held the lock since.
 func (l *lease) keep(ctx context.Context) {
 	defer close(l.done)
-	for sleep(ctx, renewEvery) == nil {
+	for pace.Sleep(ctx, renewEvery) == nil {
 		soon, cancel := context.WithTimeout(ctx, renewEvery)
 		_, err := l.client.RenewJob(soon, &adminv1.RenewJobRequest{Id: l.job.GetId(),
 			Attempt: l.job.GetAttempt(), Progress: &adminv1.JobProgress{Phase: *l.step.Load()}})
