@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const (
@@ -53,7 +55,7 @@ func resolve(ctx context.Context, host string) ([]netip.Addr, error) {
 			ips = append(ips, ip.Unmap())
 		}
 	}
-	slices.SortFunc(ips, netip.Addr.Compare)
+	coldsort.SortFunc(ips, netip.Addr.Compare)
 	return slices.Compact(ips), err
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // The founding of a cluster, in the order of events; each arrow survives a crash and repeats:
@@ -123,7 +124,7 @@ func (v *BootstrapView) relevantPeers() []Peer {
 			out = append(out, p)
 		}
 	}
-	slices.SortFunc(out, func(a, b Peer) int {
+	coldsort.SortFunc(out, func(a, b Peer) int {
 		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(b.ClusterID, a.ClusterID))
 	})
 	return slices.CompactFunc(out, func(a, b Peer) bool { return a.ID == b.ID })
@@ -202,7 +203,7 @@ func (v *BootstrapView) asUnfounded(peers []Peer) Action {
 		}
 		members = append(members, Member{p.ID, p.PeerAddr})
 	}
-	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	coldsort.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	switch {
 	case len(members) > v.Self.Expect:
 		return refuse("found %d nodes without a cluster (%s), but --bootstrap-expect is %d; stop the "+

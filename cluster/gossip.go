@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const opGossip = "cluster.Gossip"
@@ -222,7 +223,7 @@ func (g *Gossip) Members() []GossipMember {
 			out = append(out, m)
 		}
 	}
-	slices.SortFunc(out, func(a, b GossipMember) int { return cmp.Compare(a.ID, b.ID) })
+	coldsort.SortFunc(out, func(a, b GossipMember) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Bounds of what commands may carry. EncodeCommand and Apply refuse more.
@@ -173,6 +174,6 @@ func (c *OutcomeDone) validate() error {
 // normalPackages returns the packages sorted, each once.
 func normalPackages(list []Package) []Package {
 	list = slices.Clone(list)
-	slices.SortFunc(list, comparePackage)
+	coldsort.SortFunc(list, comparePackage)
 	return slices.Compact(list)
 }

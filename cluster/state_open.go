@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 func (c *OpenImport) apply(d *data) (any, error) {
@@ -139,7 +140,7 @@ func (c *OpenImport) resolved(d *data) ([]Input, error) {
 		}
 		out = append(out, Input{r.ID, r.Name, ref.Revision, r.Revisions[i].Commit})
 	}
-	slices.SortFunc(out, func(a, b Input) int {
+	coldsort.SortFunc(out, func(a, b Input) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Commit, b.Commit))
 	})
 	return slices.Compact(out), nil

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // maxPins limits the pinned revisions of one repository. Before VersionHistory it limits the pins
@@ -101,7 +102,7 @@ func (s *pinSet) keepNewest(repo graph.RepoID, most int) int {
 	if len(own) <= most {
 		return len(own)
 	}
-	slices.SortFunc(own, func(a, b Pin) int { return cmp.Compare(a.At, b.At) })
+	coldsort.SortFunc(own, func(a, b Pin) int { return cmp.Compare(a.At, b.At) })
 	for gone := own[len(own)-most-1].At; len(own) > 0 && own[0].At <= gone; own = own[1:] {
 		s.remove(own[0].Name)
 	}

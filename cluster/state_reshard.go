@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // The operators that replace shards by new ones: docs/design/resharding.md. Stored.
@@ -274,7 +275,7 @@ func (d *data) cutOver(o *Operator, c *AdvanceOperator) {
 	m.Shards = slices.DeleteFunc(slices.Concat(m.Shards, targets), func(s Descriptor) bool {
 		return isSource(s.ID)
 	})
-	slices.SortFunc(m.Shards, func(a, b Descriptor) int { return cmp.Compare(a.Lo, b.Lo) })
+	coldsort.SortFunc(m.Shards, func(a, b Descriptor) int { return cmp.Compare(a.Lo, b.Lo) })
 	m.Version, m.Cutover = m.Version+1, c.At
 
 	// The targets begin with everything that the sources had, so the tail needs no index in them.

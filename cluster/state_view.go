@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const opView = "cluster.View"
@@ -245,7 +246,7 @@ func (s *Snapshot) makeView(at graph.Timestamp) *ViewInfo {
 			}
 		}
 	}
-	slices.SortFunc(v.Outcomes, func(a, b graph.Outcome) int {
+	coldsort.SortFunc(v.Outcomes, func(a, b graph.Outcome) int {
 		return cmp.Compare(a.Import, b.Import)
 	})
 	return v
@@ -260,7 +261,7 @@ func (d *data) revisionsAt(at graph.Timestamp) func() []ViewRevision {
 				list = append(list, ViewRevision{r.ID, r.Name, rev})
 			}
 		}
-		slices.SortFunc(list, func(a, b ViewRevision) int {
+		coldsort.SortFunc(list, func(a, b ViewRevision) int {
 			return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.Repo, b.Repo))
 		})
 		return list

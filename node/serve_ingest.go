@@ -13,6 +13,7 @@ import (
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/views"
 )
@@ -209,7 +210,7 @@ func (n *Node) checkSeals(ctx context.Context, seals []cluster.ShardIndex) error
 	defer cancel()
 	view := &cluster.ViewInfo{At: n.meta.state.Snapshot().Settled(),
 		MinApplied: slices.Clone(seals)}
-	slices.SortFunc(view.MinApplied, func(a, b cluster.ShardIndex) int {
+	coldsort.SortFunc(view.MinApplied, func(a, b cluster.ShardIndex) int {
 		return cmp.Compare(a.Shard, b.Shard)
 	})
 	shards := n.meta.state.Snapshot().Map()

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/internal/planted"
 	"github.com/codegraphdb/codegraph/shard/disk"
 )
@@ -43,7 +44,7 @@ func Derive(ctx context.Context, dir string, opts Options, sources ...Source) er
 		d.index = max(d.index, src.Index)
 	}
 	// Only the rows that are copied can be given the outcomes that a lower watermark needs.
-	slices.SortStableFunc(d.sources, func(a, b Source) int {
+	coldsort.SortStableFunc(d.sources, func(a, b Source) int {
 		return cmp.Or(cmp.Compare(a.Shard.Stats().Watermark, b.Shard.Stats().Watermark),
 			cmp.Compare(b.Shard.Totals().Rows, a.Shard.Totals().Rows))
 	})

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/encrypt"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const (
@@ -128,7 +128,7 @@ func (b *bucket) List(ctx context.Context, dir string) (out []Object, err error)
 		}
 		return ctx.Err() // the iterator may end early without an error
 	})
-	slices.SortFunc(out, func(x, y Object) int { return cmp.Compare(x.Name, y.Name) })
+	coldsort.SortFunc(out, func(x, y Object) int { return cmp.Compare(x.Name, y.Name) })
 	return out, err
 }
 

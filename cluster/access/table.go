@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // maxEntries limits the tokens, and the grants, that changes can add.
@@ -63,7 +64,7 @@ func (t Table) Merge(other *Table) *Table {
 }
 
 func sorted(grants []Grant) []Grant {
-	slices.SortFunc(grants, Grant.compare)
+	coldsort.SortFunc(grants, Grant.compare)
 	return slices.Compact(grants)
 }
 

@@ -9,9 +9,9 @@ import (
 
 // layers is the architecture: `row | a b < c` says that package c, in that row, may import a and
 // b and nothing else of ours. Every import points to a lower row, or to a sub-package in the
-// order given here. internal/invariants, internal/planted and internal/pace lie under everything,
-// and internal/eventually under every test; they are not repeated. Names of packages that have no
-// code yet are here so that they are built where they belong.
+// order given here. internal/invariants, internal/planted, internal/pace and internal/coldsort lie
+// under everything, and internal/eventually under every test; they are not repeated. Names of
+// packages that have no code yet are here so that they are built where they belong.
 //
 // DO NOT CHANGE THIS TABLE TO FIX A BUILD. If a package needs something from the row beside it,
 // it declares an interface and node wires the two. A change here is a change of the architecture
@@ -22,6 +22,7 @@ const layers = `
 0 |                                       < internal/eventually
 0 |                                       < internal/units
 0 |                                       < internal/pace
+0 |                                       < internal/coldsort
 0 |                                       < internal/rowblock
 0 |                                       < internal/buildinfo
 0 |                                       < internal/certs
@@ -310,7 +311,7 @@ func checkImports(s *source, name string, table, tests map[string]layer) []findi
 	for _, spec := range s.ast.Imports {
 		to, ours := ownImport(spec.Path.Value)
 		under := to == "internal/invariants" || to == "internal/planted" || to == "internal/pace" ||
-			s.test && to == "internal/eventually"
+			to == "internal/coldsort" || s.test && to == "internal/eventually"
 		if !ours || to == name || under || table[name].imports[to] {
 			continue
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/codegraphdb/codegraph/backup"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/internal/pace"
 )
 
@@ -35,7 +36,8 @@ func (t *task) uploadLayer(ctx context.Context, c *cut, since graph.Timestamp) (
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for i, d := range shards {
-		replicas := slices.SortedStableFunc(slices.Values(d.Replicas),
+		replicas := slices.Clone(d.Replicas)
+		coldsort.SortStableFunc(replicas,
 			func(a, b cluster.Replica) int { return cmp.Compare(cost(a), cost(b)) })
 		assigned[replicas[0].Node]++
 		layer.Parts[i] = backup.Part{Lo: int(d.Lo), Hi: int(d.Hi)}

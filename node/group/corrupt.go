@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/raftlog"
 )
 
@@ -45,7 +45,7 @@ func (g *Set) Corrupt() []Corruption {
 	for _, c := range g.corrupt {
 		out = append(out, c)
 	}
-	slices.SortFunc(out, func(a, b Corruption) int { return cmp.Compare(a.Shard, b.Shard) })
+	coldsort.SortFunc(out, func(a, b Corruption) int { return cmp.Compare(a.Shard, b.Shard) })
 	return out
 }
 

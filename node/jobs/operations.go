@@ -13,6 +13,7 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	jobtable "github.com/codegraphdb/codegraph/cluster/jobs"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const (
@@ -96,7 +97,7 @@ func (s *Operations) ListOperations(ctx context.Context, req *longrunningpb.List
 	list := slices.DeleteFunc(entries(s.snapshot(ctx)), func(e entry) bool {
 		return !keep(e) || e.place().compare(after) <= 0
 	})
-	slices.SortFunc(list, func(a, b entry) int { return a.place().compare(b.place()) })
+	coldsort.SortFunc(list, func(a, b entry) int { return a.place().compare(b.place()) })
 	resp := &longrunningpb.ListOperationsResponse{}
 	size := pageMost
 	if n := int(req.GetPageSize()); n > 0 {

@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 const (
@@ -75,7 +75,7 @@ func (d *Driver) reported() []Corrupt {
 	for key, c := range d.corrupt {
 		out = append(out, Corrupt{key.shard, key.rep, c.reason})
 	}
-	slices.SortFunc(out, func(a, b Corrupt) int {
+	coldsort.SortFunc(out, func(a, b Corrupt) int {
 		return cmp.Or(cmp.Compare(a.Shard, b.Shard), cmp.Compare(a.Replica.Node, b.Replica.Node))
 	})
 	return out

@@ -7,6 +7,7 @@ import (
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/internal/planted"
 	"github.com/codegraphdb/codegraph/txn"
 )
@@ -217,7 +218,7 @@ func (ld *leader) finish(ctx context.Context, id graph.TxnID, p *graph.TxnRecord
 func (l *Local) resolveAll(ctx context.Context, id graph.TxnID, p *graph.TxnRecord,
 	outcome txn.Record) error {
 	parts := slices.Clone(p.Participants)
-	slices.SortStableFunc(parts, func(a, b graph.SlotRange) int {
+	coldsort.SortStableFunc(parts, func(a, b graph.SlotRange) int {
 		if a.Has(p.Primary) == b.Has(p.Primary) {
 			return 0
 		} else if a.Has(p.Primary) {
