@@ -132,7 +132,7 @@ func testDirect(t *testing.T, nodes []*testNode) {
 		}
 		return nil
 	})
-	other := im.open.GetShards()[4]
+	other := im.open.GetShards()[2]
 	stale := &ingestv1.WriteRequest{ShardId: other.GetId(), Epoch: other.GetEpoch() + 1,
 		NodeId: nodes[1].id(), Batch: im.batch(other, nil).Encode()}
 	_, err := nodes[1].ingest().Write(call(t), stale)

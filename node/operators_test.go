@@ -158,7 +158,7 @@ func TestChangeReplicas(t *testing.T) {
 // Whoever leads the meta group dies in the middle of each step: the next one goes on.
 func TestOperatorOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
-	nodes := four(t)
+	nodes := four(t, func(o *Options) { o.Shards = 6 }) // one for each step
 	ingestFile(nodes[0], "r", "1", file("p", nil, "A", "B"))
 	d := nodes[3]
 	steps := []cluster.OperatorStep{cluster.StepCheck, cluster.StepLearner, cluster.StepCatchUp,

@@ -18,23 +18,23 @@ var (
 	namedTest  = regexp.MustCompile("`([a-z0-9/.]+)` `(Test\\w*)(?:/([^`]+))?`")
 )
 
-// TestProtocolTests holds docs/PROTOCOL_TESTS.md to the tree: each scenario has a row, each row
+// TestProtocolTests holds docs/design/protocol.md to the tree: each scenario has a row, each row
 // names tests that exist or the feature that they come with.
 func TestProtocolTests(t *testing.T) {
 	seen := map[string]int{}
-	for _, line := range readLines(t, "docs/PROTOCOL_TESTS.md") {
+	for _, line := range readLines(t, "docs/design/protocol.md") {
 		c := cells(line)
-		if len(c) != 3 || !ruleNumber.MatchString(c[0]) {
+		if len(c) != 4 || !ruleNumber.MatchString(c[0]) || c[3] == "–" {
 			continue
 		}
 		seen[c[0]]++
-		for _, complaint := range judgeRow(c[0], c[2], hasTest) {
+		for _, complaint := range judgeRow(c[0], c[3], hasTest) {
 			t.Error(complaint)
 		}
 	}
 	for _, rule := range strings.Fields(protocolRules) {
 		if seen[rule] != 1 {
-			t.Errorf("docs/PROTOCOL_TESTS.md has %d rows of rule %s", seen[rule], rule)
+			t.Errorf("docs/design/protocol.md has %d rows with tests of rule %s", seen[rule], rule)
 		}
 	}
 }

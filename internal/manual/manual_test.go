@@ -10,7 +10,7 @@ import (
 const root = "../.."
 
 func TestUserGuide(t *testing.T) {
-	runSession(t, "docs/getting-started.md", "README.md", "docs/cypher.md", "docs/clients.md",
+	runSession(t, "docs/getting-started.md", "docs/cypher.md", "docs/clients.md",
 		"docs/http.md", "docs/mcp.md", "docs/search.md", "docs/upgrades.md", "docs/rebalancing.md",
 		"docs/backup.md", "docs/ingest.md", "docs/security.md")
 }
