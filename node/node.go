@@ -80,6 +80,7 @@ type Node struct {
 	outages  outages
 	lagging  atomic.Pointer[string] // why the replicas are not ready yet; nil before the first check
 	draining atomic.Bool
+	closing  atomic.Bool // clients are being told to use other nodes
 	current  atomic.Bool // knows what the cluster had committed when this node started
 	fatalErr chan error  // at most one error that ends the process
 	cancel   context.CancelFunc
@@ -379,8 +380,9 @@ func (n *Node) runBalance(ctx context.Context) {
 	}
 }
 
-// Stop ends the node in order: no new work, leaders handed over, requests under way finished,
-// stores closed. It returns within about 9 s.
+// Stop ends the node in order: not ready, leaders handed over, clients sent away with GOAWAY, their
+// requests finished, stores closed. Calls are served until the client has seen the GOAWAY, because
+// a refused one may be retried on this node. It returns within about 9 s.
 func (n *Node) Stop() error {
 	n.logger.Info("shutting down")
 	n.draining.Store(true)
@@ -389,12 +391,16 @@ func (n *Node) Stop() error {
 	n.groups.HandOver(handOver)
 	n.meta.HandOver(handOver)
 	cancel()
+	n.closing.Store(true)
+	var clients sync.WaitGroup
+	clients.Go(func() { stopGracefully(n.servers.client, 4*time.Second) })
+	// Leave meanwhile: until then, other nodes may hand leadership back.
 	if g, ok := n.gossip.(interface{ Leave(time.Duration) error }); ok {
 		if err := g.Leave(time.Second); err != nil {
 			n.logger.Debug("leaving gossip", "err", err)
 		}
 	}
-	stopGracefully(n.servers.client, 3*time.Second)
+	clients.Wait()
 	n.cancel()
 	stopGracefully(n.servers.peer, time.Second)
 	n.servers.ops.Close()

@@ -48,7 +48,8 @@ func (n *Node) serve() {
 	queryv1.RegisterQueryServiceServer(n.servers.client, n.queries)
 	queryv1.RegisterVertexServiceServer(n.servers.client, &vertexServer{node: n})
 	queryv1.RegisterConversationServiceServer(n.servers.client, &queries.Conversations{
-		Queries: n.queries, Vertices: &vertexServer{node: n}, Around: n.around})
+		Queries: n.queries, Vertices: &vertexServer{node: n}, Around: n.around,
+		Closing: n.closing.Load})
 	ingestv1.RegisterIngestServiceServer(n.servers.client, newIngestServer(n))
 	ingestv1.RegisterEmbeddingServiceServer(n.servers.client, &embeddingServer{node: n})
 	queryv1.RegisterSearchServiceServer(n.servers.client,
@@ -92,10 +93,6 @@ func (n *Node) serve() {
 
 // refuse says why no request is taken now.
 func (n *Node) refuse(method string) error {
-	if n.draining.Load() {
-		return graph.Errorf(method, graph.KindUnavailable, "this node is shutting down").
-			WithRemedy("use another node")
-	}
 	if !n.meta.running() && method != adminv1.AdminService_Status_FullMethodName {
 		return graph.Errorf(method, graph.KindUnavailable, "this node is not part of a cluster: %s",
 			n.founding.waitsFor())

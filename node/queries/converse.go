@@ -21,6 +21,9 @@ type Conversations struct {
 	Vertices queryv1.VertexServiceServer
 	// Around does for a request what the port does for a call of a method.
 	Around func(ctx context.Context, method string, req any, serve func(context.Context) error) error
+	// Closing reports whether the node has sent its clients away. GOAWAY does not end open streams,
+	// so the next request on each is refused instead.
+	Closing func() bool
 }
 
 // Converse implements ConversationService.
@@ -29,6 +32,10 @@ func (c *Conversations) Converse(stream queryv1.ConversationService_ConverseServ
 		req, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
 			return nil
+		}
+		if err == nil && c.Closing() {
+			err = api.Status(graph.Errorf("query.Converse", graph.KindUnavailable,
+				"this node is shutting down").WithRemedy("use another node"))
 		}
 		if err == nil {
 			err = c.answer(req, stream)
