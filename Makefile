@@ -110,8 +110,8 @@ e2e-gateway: build $(CONSOLE_PACKAGES) ## test HTTP, MCP and the console with re
 	@scripts/e2e-gateway.sh '$(ONLY)'
 
 .PHONY: compat
-compat: build tools ## check data, clients and APIs of the release in compat/PREVIOUS against this tree
-	scripts/compat.sh
+compat: build tools ## check data, clients and APIs of the releases against this tree; SHORT=1 on single nodes
+	scripts/compat.sh $(if $(SHORT),-short -skip ^TestMixed -parallel 4)
 
 .PHONY: race
 race: ## race detector over the packages without cgo; SHORT=1 for the concurrent ones, briefly

@@ -4,6 +4,7 @@ package compat
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -21,35 +22,71 @@ import (
 type release string
 
 var (
-	previous = release(os.Getenv("CODEGRAPH_PREVIOUS"))
+	first    = release(os.Getenv("CODEGRAPH_FIRST"))    // f10c84a, with cluster version 1
+	previous = release(os.Getenv("CODEGRAPH_PREVIOUS")) // a7d8172, with cluster version 2
 	current  = release("..")
 )
+
+func (r release) String() string {
+	if r == current {
+		return "current"
+	}
+	return fmt.Sprintf("%.7s", filepath.Base(string(r)))
+}
+
+func (r release) mustExist(t *testing.T) {
+	t.Helper()
+	if r == "" {
+		t.Fatal("CODEGRAPH_FIRST or CODEGRAPH_PREVIOUS is not set; run make compat")
+	}
+}
 
 func (r release) path(parts ...string) string {
 	path, _ := filepath.Abs(filepath.Join(append([]string{string(r)}, parts...)...))
 	return path
 }
 
-// cluster is a set of real nodes, each running either release.
+// cluster is a set of real nodes, each running any release.
 type cluster struct {
 	*localcluster.Cluster
 	t        *testing.T
 	ctx      context.Context
 	releases []release
+	origin   release // of the last node when the cluster started
 	home     string
+	token    string // of all clients, once authentication is on
 }
 
+// start starts a cluster with one node for each release.
 func start(t *testing.T, releases ...release) *cluster {
 	t.Helper()
-	if previous == "" {
-		t.Fatal("CODEGRAPH_PREVIOUS is not set; run make compat")
+	if testing.Short() {
+		t.Fatal("the short run is for single nodes; it leaves out tests named TestMixed...")
+	}
+	return startWithShards(t, 4, releases...)
+}
+
+func startWithShards(t *testing.T, shards int, releases ...release) *cluster {
+	t.Helper()
+	c := newCluster(t, shards, releases...)
+	c.must(c.Start())
+	c.must(c.WaitReady(c.ctx))
+	return c
+}
+
+func newCluster(t *testing.T, shards int, releases ...release) *cluster {
+	t.Helper()
+	for _, r := range releases {
+		r.mustExist(t)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	t.Cleanup(cancel)
-	c := &cluster{t: t, ctx: ctx, releases: releases, home: t.TempDir()}
+	c := &cluster{t: t, ctx: ctx, releases: releases, origin: releases[len(releases)-1],
+		home: t.TempDir()}
 	var err error
 	c.Cluster, err = localcluster.New(t.TempDir(), localcluster.Options{Nodes: len(releases),
-		Binary: current.path("bin", "codegraphd"), Args: []string{"--shards=4", "--workers=0"},
+		Binary: current.path("bin", "codegraphd"), HTTP: true,
+		Args: []string{fmt.Sprint("--shards=", shards), "--workers=0"},
 		Launch: func(node int, cmd *exec.Cmd) error {
 			cmd.Path = c.releases[node].path("bin", "codegraphd")
 			cmd.Args[0] = cmd.Path
@@ -64,8 +101,6 @@ func start(t *testing.T, releases ...release) *cluster {
 		_, err := c.Stop()
 		c.must(err)
 	})
-	c.must(c.Start())
-	c.must(c.WaitReady(ctx))
 	return c
 }
 
@@ -93,6 +128,28 @@ func (c *cluster) roll(r release, nodes ...int) {
 	}
 }
 
+// crashInto kills all nodes and starts a release, which must replay their logs.
+func (c *cluster) crashInto(r release) {
+	c.t.Helper()
+	for node := range c.Size() {
+		c.must(c.Kill(node))
+		c.releases[node] = r
+	}
+	c.must(c.Start())
+	c.must(c.WaitReady(c.ctx))
+}
+
+func (c *cluster) wantVersion(want int) {
+	c.t.Helper()
+	var status struct {
+		Version int `json:"cluster_version"`
+	}
+	c.must(json.Unmarshal([]byte(c.cgctl(current, "upgrade", "status", "-o=json")), &status))
+	if status.Version != want {
+		c.t.Fatalf("the cluster is at version %d, want %d", status.Version, want)
+	}
+}
+
 // wantExit waits for a node to fail with a message.
 func (c *cluster) wantExit(node int, text string) {
 	c.t.Helper()
@@ -109,7 +166,7 @@ func (c *cluster) wantExit(node int, text string) {
 
 func (c *cluster) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(c.ctx, program, args...)
-	cmd.Env = []string{"HOME=" + c.home, "PATH=" + os.Getenv("PATH"),
+	cmd.Env = []string{"HOME=" + c.home, "PATH=" + os.Getenv("PATH"), "CGCTL_TOKEN=" + c.token,
 		"CGCTL_ADDRESS=" + strings.Join(c.Addresses(), ",")}
 	return cmd
 }

@@ -20,7 +20,7 @@ func (c *cluster) onNode(node int, args ...string) string {
 	return strings.Join(strings.Fields(out), " ")
 }
 
-// checkCypher runs what the previous release lacks on the data that it wrote. Node 0 is current;
+// checkCypher runs what the first release lacks on data that a release wrote. Node 0 is current;
 // strong reads also involve the other nodes, whatever they run.
 func (c *cluster) checkCypher() {
 	c.t.Helper()
@@ -59,7 +59,7 @@ func (c *cluster) checkCypher() {
 	c.wantEqualDigests()
 }
 
-// checkConstraint checks that the index covers the first note, which the previous release wrote.
+// checkConstraint checks that the index covers the first note, which a release wrote.
 func (c *cluster) checkConstraint() {
 	c.t.Helper()
 	const lookup = "MATCH (n:Note {n: 1}) RETURN count(n)"

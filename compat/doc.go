@@ -1,4 +1,6 @@
-// Package compat tests this tree against the previous release, the commit in the file PREVIOUS:
-// its data directories, its nodes in a mixed cluster, its cgctl and its Go client. The tests need
-// the build tag compat and that release's binaries; `make compat` provides both.
+// Package compat tests this tree against the releases in the file RELEASES: their data directories
+// and backups, their nodes in a mixed cluster, their cgctl, Go client, HTTP and MCP calls, and
+// their commands, settings and metrics. The tests need the build tag compat and the releases'
+// binaries; `make compat` provides both. Only tests named TestMixed... or TestE2E... start clusters
+// of several nodes, and `make compat SHORT=1` leaves them out.
 package compat

@@ -144,8 +144,8 @@ func (c *cluster) badReleases(dir string, names ...string) {
 	c.must(err)
 	c.must(os.WriteFile(overlay, replace, 0o600))
 	built := filepath.Join(dir, "codegraphd")
-	out, err := exec.CommandContext(c.ctx, "go", "build", "-tags=grpcnotrace", "-ldflags=-s -w",
-		"-overlay", overlay, "-o", built, "../cmd/codegraphd").CombinedOutput()
+	out, err := exec.CommandContext(c.ctx, current.path("scripts", "go.sh"), "build",
+		"-ldflags=-s -w", "-overlay", overlay, "-o", built, "../cmd/codegraphd").CombinedOutput()
 	if err != nil {
 		c.t.Fatalf("%v\n%s", err, out)
 	}

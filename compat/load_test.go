@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -27,6 +28,8 @@ const (
 	goReads   = "Go client, reads"
 	goWrites  = "Go client, writes"
 	plainGRPC = "plain gRPC, reads"
+	// oldPolicy has the previous release's service config, which does not watch the nodes' health.
+	oldPolicy = "old gRPC policy"
 )
 
 // load sends requests at fixed rates, whether or not earlier ones have returned.
@@ -47,9 +50,7 @@ type results struct {
 	errors    []error
 }
 
-func (c *cluster) startLoad() *load {
-	client, err := codegraph.Dial(c.ctx, codegraph.Options{Addresses: c.Addresses()})
-	c.must(err)
+func (c *cluster) dialPlain(serviceConfig string) *grpc.ClientConn {
 	var state resolver.State
 	for _, address := range c.Addresses() {
 		state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
@@ -58,9 +59,19 @@ func (c *cluster) startLoad() *load {
 	nodes.InitialState(state)
 	conn, err := grpc.NewClient("nodes:///", grpc.WithResolvers(nodes),
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDefaultServiceConfig(api.ServiceConfig))
+		grpc.WithDefaultServiceConfig(serviceConfig))
 	c.must(err)
-	c.t.Cleanup(func() { c.must(errors.Join(client.Close(), conn.Close())) })
+	c.t.Cleanup(func() { c.must(conn.Close()) })
+	return conn
+}
+
+func (c *cluster) startLoad() *load {
+	client, err := codegraph.Dial(c.ctx, codegraph.Options{Addresses: c.Addresses()})
+	c.must(err)
+	c.t.Cleanup(func() { c.must(client.Close()) })
+	released, err := os.ReadFile(previous.path("api", "service_config.json"))
+	c.must(err)
+	conn, oldConn := c.dialPlain(api.ServiceConfig), c.dialPlain(string(released))
 
 	l := &load{cluster: c, client: client, results: map[[2]string]*results{}}
 	l.begin("before")
@@ -72,6 +83,9 @@ func (c *cluster) startLoad() *load {
 	all.Go(func() { l.send(ctx, goWrites, 10, l.write) })
 	all.Go(func() {
 		l.send(ctx, plainGRPC, 100, func(ctx context.Context) error { return plainRead(ctx, conn) })
+	})
+	all.Go(func() {
+		l.send(ctx, oldPolicy, 50, func(ctx context.Context) error { return plainRead(ctx, oldConn) })
 	})
 	return l
 }
@@ -169,7 +183,7 @@ func (l *load) verify() {
 		time.Sleep(time.Second)
 	}
 	l.stop()
-	for _, kind := range []string{goReads, goWrites, plainGRPC} {
+	for _, kind := range []string{goReads, goWrites, plainGRPC, oldPolicy} {
 		for _, phase := range l.phases {
 			r := l.results[[2]string{phase, kind}]
 			if r == nil {
@@ -185,6 +199,11 @@ func (l *load) verify() {
 			}
 		}
 		n, errs := l.sent(kind)
+		if kind == oldPolicy {
+			// Nodes of the previous release refuse such a client before they send GOAWAY, which only
+			// the client can make up for. The rollback is the phase that stops this tree's nodes.
+			errs = l.results[[2]string{"rollback", kind}].errors
+		}
 		if allowed := map[string]int{plainGRPC: n / 10_000}[kind]; len(errs) > allowed {
 			l.t.Errorf("%s: %d of %d failed: %v", kind, len(errs), n, errs[:min(5, len(errs))])
 		}

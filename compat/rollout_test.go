@@ -39,13 +39,19 @@ func (c *cluster) wantState(want string) {
 	}
 }
 
-func TestUpgradeCommand(t *testing.T) {
+func TestMixedUpgradeCommand(t *testing.T) {
 	t.Parallel()
-	c := start(t, previous, previous, previous)
-	past := c.newRepository().commit(previous)
+	for _, old := range []release{first, previous} {
+		t.Run(old.String(), func(t *testing.T) { testUpgradeCommand(t, old) })
+	}
+}
+
+func testUpgradeCommand(t *testing.T, old release) {
+	c := start(t, old, old, old)
+	past := c.newRepository().commit(old)
 	program := current.path("bin", "codegraphd")
 	c.says(false, "no rollout", "upgrade", "rollback")
-	c.says(false, "already run", c.upgradeArgs("check", previous.path("bin", "codegraphd"))...)
+	c.says(false, "already run", c.upgradeArgs("check", old.path("bin", "codegraphd"))...)
 	c.says(true, "", c.upgradeArgs("check", program)...)
 	c.wantState("")
 
@@ -57,6 +63,7 @@ func TestUpgradeCommand(t *testing.T) {
 	c.wantEqualDigests()
 
 	c.cgctl(current, "upgrade", "finalize")
+	c.wantVersion(3)
 	c.wantState("")
 	c.says(false, "finalized", "upgrade", "rollback", "--dir", c.Dir())
 }

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 export E2E_IMAGE_TAG=${1:?image tag}
 scripts/apt-install.sh iproute2 openssl umoci util-linux
 PATH=$(scripts/deploy-tool.sh etcd helm kube-apiserver kube-controller-manager kubectl)
-CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh)
+CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh f10c84a) # TestManifest starts from the first release
 E2E_WORK=$(mktemp -d)
 export CODEGRAPH_PREVIOUS E2E_WORK
 unset HTTP_PROXY HTTPS_PROXY http_proxy https_proxy

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 )
 
-// previousRelease returns the codegraphd of the release in compat/PREVIOUS.
+// previousRelease returns the codegraphd of the latest release in compat/RELEASES.
 func previousRelease() (string, error) {
 	dir := os.Getenv("CODEGRAPH_PREVIOUS")
 	if dir == "" {

@@ -1,4 +1,4 @@
-// Command client uses only the Go API of the previous release. It imports one function, reads it
+// Command client uses only the Go API of the first release. It imports one function, reads it
 // back and prints its name. Usage: client ADDRESSES NAME.
 package main
 
