@@ -31,7 +31,7 @@ func fences() []fence {
 		{"github.com/boltdb/bolt", nil, "bbolt took its place"},
 		{"github.com/prometheus", []string{"node"},
 			"packages return figures, node exports them"},
-		{"go.opentelemetry.io/otel", []string{"node/tracing"}, "spans are made at the gRPC boundary"},
+		{"go.opentelemetry.io/otel", nil, "node/tracing writes OTLP itself, to keep the server small"},
 		{"github.com/spf13/cobra", []string{"cmd/..."}, "flags belong to the commands"},
 		{"github.com/spf13/pflag", []string{"cmd/..."}, "flags belong to the commands"},
 		{"github.com/reeflective/readline", []string{"cmd/cgctl/shell"}, "only the shell reads lines"},

@@ -224,6 +224,7 @@ const testLayers = `
 2 | query/querytest/memory query/querytest/reference query/value < query/draft
 3 | internal/localcluster internal/testcluster ingest < codegraph
 3 | codegraph                             < node
+3 | graph                                 < node/tracing
 4 | ingest                                < internal/localcluster
 4 | ingest                                < internal/testcluster
 4 | ingest shard                          < e2e

@@ -6,8 +6,6 @@ import (
 	"io"
 	"strings"
 
-	"go.opentelemetry.io/otel/propagation"
-	"go.opentelemetry.io/otel/trace"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
@@ -28,10 +26,12 @@ func (t *Tracer) ServerOptions() []grpc.ServerOption {
 // incoming adds the caller's trace context, and reports whether the call is traced (TR2).
 func incoming(ctx context.Context, method string) (context.Context, bool) {
 	if values := metadata.ValueFromIncomingContext(ctx, traceparent); len(values) > 0 {
-		ctx = propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{traceparent: values[0]})
+		if parent, ok := parseTraceparent(values[0]); ok {
+			ctx = withSpanContext(ctx, parent)
+		}
 	}
 	if strings.HasPrefix(method, "/codegraph.peer.") {
-		return ctx, trace.SpanContextFromContext(ctx).IsSampled()
+		return ctx, spanContextFrom(ctx).sampled()
 	}
 	return ctx, !strings.HasPrefix(method, "/grpc.")
 }
@@ -40,9 +40,9 @@ func (t *Tracer) serveUnary(ctx context.Context, req any, info *grpc.UnaryServer
 	handler grpc.UnaryHandler) (resp any, err error) {
 	ctx, traced := incoming(ctx, info.FullMethod)
 	if traced {
-		var span trace.Span
-		ctx, span = t.start(ctx, info.FullMethod, trace.SpanKindServer)
-		defer func() { end(span, err) }()
+		var span *span
+		ctx, span = t.start(ctx, info.FullMethod, kindServer)
+		defer func() { span.end(err) }()
 	}
 	return handler(ctx, req)
 }
@@ -55,7 +55,7 @@ func (t *Tracer) serveStream(srv any, ss grpc.ServerStream, info *grpc.StreamSer
 		if !traced {
 			return handler(srv, ss)
 		}
-		s.ctx, s.span = t.start(ctx, info.FullMethod, trace.SpanKindServer)
+		s.ctx, s.span = t.start(ctx, info.FullMethod, kindServer)
 	}
 	defer func() { s.end(err) }()
 	return handler(srv, s)
@@ -67,7 +67,7 @@ type serverStream struct {
 	grpc.ServerStream
 	tracer *Tracer
 	ctx    context.Context
-	span   trace.Span
+	span   *span
 }
 
 // Context implements grpc.ServerStream.
@@ -87,15 +87,13 @@ func (s *serverStream) RecvMsg(m any) error {
 	if req.GetGetVertices() != nil {
 		method = queryv1.VertexService_GetVertices_FullMethodName
 	}
-	s.ctx, s.span = s.tracer.start(s.ServerStream.Context(), method, trace.SpanKindServer)
+	s.ctx, s.span = s.tracer.start(s.ServerStream.Context(), method, kindServer)
 	return nil
 }
 
 func (s *serverStream) end(err error) {
-	if s.span != nil {
-		end(s.span, err)
-		s.span = nil
-	}
+	s.span.end(err)
+	s.span = nil
 }
 
 // DialOptions trace the calls to other nodes that a sampled request makes.
@@ -107,20 +105,18 @@ func (t *Tracer) DialOptions() []grpc.DialOption {
 		grpc.WithChainStreamInterceptor(t.callStream())}
 }
 
-func (t *Tracer) outgoing(ctx context.Context, method string) (context.Context, trace.Span) {
-	ctx, span := t.start(ctx, method, trace.SpanKindClient)
-	carrier := propagation.MapCarrier{}
-	propagation.TraceContext{}.Inject(ctx, carrier)
-	return metadata.AppendToOutgoingContext(ctx, traceparent, carrier[traceparent]), span
+func (t *Tracer) outgoing(ctx context.Context, method string) (context.Context, *span) {
+	ctx, span := t.start(ctx, method, kindClient)
+	return metadata.AppendToOutgoingContext(ctx, traceparent, span.traceparent()), span
 }
 
 func (t *Tracer) callUnary() grpc.UnaryClientInterceptor {
 	return func(ctx context.Context, method string, req, resp any, conn *grpc.ClientConn,
 		invoke grpc.UnaryInvoker, opts ...grpc.CallOption) (err error) {
-		if trace.SpanContextFromContext(ctx).IsSampled() {
-			var span trace.Span
+		if spanContextFrom(ctx).sampled() {
+			var span *span
 			ctx, span = t.outgoing(ctx, method)
-			defer func() { end(span, err) }()
+			defer func() { span.end(err) }()
 		}
 		return invoke(ctx, method, req, resp, conn, opts...)
 	}
@@ -129,7 +125,7 @@ func (t *Tracer) callUnary() grpc.UnaryClientInterceptor {
 func (t *Tracer) callStream() grpc.StreamClientInterceptor {
 	return func(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string,
 		open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-		if !trace.SpanContextFromContext(ctx).IsSampled() {
+		if !spanContextFrom(ctx).sampled() {
 			return open(ctx, desc, conn, method, opts...)
 		}
 		ctx, span := t.outgoing(ctx, method)
@@ -137,7 +133,7 @@ func (t *Tracer) callStream() grpc.StreamClientInterceptor {
 			if errors.Is(err, io.EOF) {
 				err = nil
 			}
-			end(span, err)
+			span.end(err)
 		})
 		return open(ctx, desc, conn, method, append(opts[:len(opts):len(opts)], finish)...)
 	}
