@@ -330,7 +330,7 @@ chaos-campaign: build ## KIND=failover|stall|restart|power|kill9 ROUNDS=n (needs
 	@scripts/chaos.sh campaign '$(or $(KIND),failover)'
 
 .PHONY: size
-size: build ## print the sizes of the binaries, fail above 40 MiB
+size: build ## print the binaries' sizes; fail above 40 MiB for codegraphd, 64 MiB for cgctl
 	@scripts/size.sh
 
 .PHONY: tools

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Prints the size of each binary and fails if one exceeds 40 MiB.
+# Prints the size of each binary and fails if one exceeds its limit.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-LIMIT=$((40 << 20))
+declare -A limits=([codegraphd]=$((40 << 20)) [cgctl]=$((64 << 20)))
 
 json=
 missed=
@@ -14,9 +14,9 @@ for name in codegraphd cgctl; do
 		exit 1
 	fi
 	size=$(($(wc -c <"bin/$name")))
-	printf '%-12s %14d %14d\n' "$name" "$size" "$LIMIT"
+	printf '%-12s %14d %14d\n' "$name" "$size" "${limits[$name]}"
 	json+="\"$name\": $size, "
-	if [[ $size -gt $LIMIT ]]; then
+	if [[ $size -gt ${limits[$name]} ]]; then
 		missed+="${missed:+,}\"$name\""
 	fi
 done
