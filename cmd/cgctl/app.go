@@ -17,6 +17,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/moment"
 	"github.com/codegraphdb/codegraph/ingest"
@@ -250,7 +251,7 @@ func (a *app) dial(ctx context.Context) (c *codegraph.Client, closed func(), err
 func (a *app) clientOptions(target namedContext) codegraph.Options {
 	opts := codegraph.Options{Addresses: target.Addresses, TLSCA: target.TLSCA,
 		Gateway: a.flags.gateway, UserAgent: "cgctl/" + version, Token: a.config.token(target.name),
-		DialOptions: []grpc.DialOption{grpc.WithChainUnaryInterceptor(captureHeader())}}
+		DialOptions: []grpc.DialOption{grpc.WithChainUnaryInterceptor(importer.CaptureHeader())}}
 	a.addCredentials(&opts, target.login)
 	if opts.TLSCA == "" && opts.TLSCert == "" && !a.flags.insecure && !allLoopback(opts.Addresses) {
 		opts.TLS = &tls.Config{MinVersion: tls.VersionTLS13}

@@ -17,6 +17,7 @@ import (
 	"github.com/codegraphdb/codegraph/cmd/cgctl/policy"
 	"github.com/codegraphdb/codegraph/cmd/cgctl/report"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 // checkJob is one `cgctl check`.
@@ -103,7 +104,7 @@ func (a *app) check(ctx context.Context, c *codegraph.Client, job checkJob,
 		verdict = "has no rules: there is no " + policy.DefaultFile
 	}
 	a.note("check of %d changed files against %s@%s %s", len(req.GetFiles()),
-		resp.GetBase().GetRepo(), shortRevision(resp.GetBase().GetRevision()), verdict)
+		resp.GetBase().GetRepo(), render.ShortRevision(resp.GetBase().GetRevision()), verdict)
 	if !resp.GetPassed() {
 		return errPolicy
 	}

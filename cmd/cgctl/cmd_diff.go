@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/cmd/cgctl/report"
 	"github.com/codegraphdb/codegraph/graph/moment"
 	"github.com/codegraphdb/codegraph/ingest"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 func (a *app) diffCommand() *cobra.Command {
@@ -58,8 +59,8 @@ func (a *app) diff(ctx context.Context, c *codegraph.Client,
 	if err != nil {
 		return err
 	}
-	a.note("%s: %s..%s", resp.GetBase().GetRepo(), shortRevision(resp.GetBase().GetRevision()),
-		shortRevision(resp.GetHead().GetRevision()))
+	a.note("%s: %s..%s", resp.GetBase().GetRepo(), render.ShortRevision(resp.GetBase().GetRevision()),
+		render.ShortRevision(resp.GetHead().GetRevision()))
 	edges := report.Section{Title: "Changed edges",
 		Headers: []string{"Change", "Edge", "From", "To", "Location"}}
 	for _, e := range resp.GetEdges() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -11,8 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/codegraphdb/codegraph"
-	ingestv1 "github.com/codegraphdb/codegraph/api/codegraph/ingest/v1"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/ingest"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 // ingestJob is one `cgctl ingest`.
@@ -95,28 +97,29 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 	if job.name == "" {
 		job.name = project.Name
 	}
-	a.note("%s at %s: %d files in %s", job.name, shortRevision(project.Revision),
+	a.note("%s at %s: %d files in %s", job.name, render.ShortRevision(project.Revision),
 		len(project.Files), project.Root)
 	job.current = job.current || switchedBranch(ctx, c, project, job.name)
 	p, state := newProgress(a.err), (*ingest.State)(nil)
 	if !job.fresh && len(job.indexes) == 0 {
-		state = a.openState(project.Root)
+		state = a.importer(c).OpenState(statePath(a.env), project.Root)
 		defer state.Close()
 	}
-	done, err := a.takeIn(ctx, c, project, taking{open: codegraph.OpenOptions{Repo: job.name,
-		Revision: project.Revision, Replace: job.replace, MakeCurrent: job.current, Index: job.index},
-		workers: job.workers, show: p.show, state: state})
+	done, err := a.importer(c).Ingest(ctx, project, importer.Request{
+		Open: codegraph.OpenOptions{Repo: job.name, Revision: project.Revision, Replace: job.replace,
+			MakeCurrent: job.current, Index: job.index},
+		Workers: job.workers, Progress: p.show, State: state})
 	p.end()
 	if err != nil {
 		return err
 	}
-	im, report, stats := done.im, done.report, done.stats
+	im, report, stats := done.Import, done.Report, done.Stats
 	if !im.Indexed() {
 		a.note("not indexed for code search: upgrade every node, run `cgctl upgrade finalize`, " +
 			"then ingest again")
 	}
 	return a.printSummary(&ingestSummary{Repo: job.name, Revision: project.Revision,
-		Timestamp: fmt.Sprint(uint64(done.at)), Files: stats.Files, Lines: stats.Lines,
+		Timestamp: fmt.Sprint(uint64(done.At)), Files: stats.Files, Lines: stats.Lines,
 		Vertices: stats.Vertices, Edges: stats.Edges, Unresolved: stats.Unresolved,
 		SkippedFiles: allSkipped(report), Skipped: report.Skipped, PartialFiles: stats.PartialFiles,
 		Generated: report.Generated, RowsWritten: im.Written().Rows.Load(),
@@ -124,6 +127,21 @@ func (a *app) ingest(ctx context.Context, c *codegraph.Client, job ingestJob) er
 		Defects: len(report.Defects), Touched: len(report.Touched),
 		ElapsedMillis: time.Since(began).Milliseconds(),
 		indexSummary:  indexSummary{report.Documents, report.LeftOut, report.Resolved, report.Odd}})
+}
+
+func (a *app) importer(c importer.ImportClient) importer.Importer {
+	return importer.Importer{Client: c, Logf: a.note}
+}
+
+// statePath is the directory for incremental state, or empty if there is none.
+func statePath(env func(string) string) string {
+	if d := env("XDG_STATE_HOME"); d != "" {
+		return filepath.Join(d, "cgctl", "trees")
+	}
+	if d := env("HOME"); d != "" {
+		return filepath.Join(d, ".local", "state", "cgctl", "trees")
+	}
+	return ""
 }
 
 // switchedBranch reports whether the working tree has moved to a branch from the repository's
@@ -135,36 +153,6 @@ func switchedBranch(ctx context.Context, c *codegraph.Client, p *ingest.Project,
 	resp, err := c.Repositories(ctx, name)
 	repos := resp.GetRepositories()
 	return err == nil && len(repos) == 1 && p.SwitchedFrom(ctx, repos[0].GetRevision())
-}
-
-// tellLeftOut names documents of indexes that are not taken in.
-func (a *app) tellLeftOut(r *ingest.Report) {
-	const most = 10
-	for i, l := range r.LeftOutList {
-		if i == most {
-			fmt.Fprintln(a.err, "# ... and more; see the summary")
-			return
-		}
-		a.note("index: skipped %q: %s", l.Path, l.Reason)
-	}
-}
-
-// tellTrouble names files that a mistake of ours keeps out, and files that are not of the revision.
-func (a *app) tellTrouble(r *ingest.Report) {
-	for _, d := range r.Defects {
-		a.note("please report: skipped %q after an internal error: %s", d.Path, d.What)
-	}
-	if n := len(r.Touched); n > 0 {
-		fmt.Fprintf(a.err, "# %d files changed during the ingest, including %q: ingest again\n", n,
-			r.Touched[0])
-	}
-}
-
-func ingestStats(r *ingest.Report) *ingestv1.Stats {
-	return &ingestv1.Stats{Files: uint64(r.Files), PartialFiles: uint64(r.PartialAll),
-		Lines: uint64(r.StoredLines), Vertices: uint64(r.Vertices), Edges: uint64(r.EdgeCount()),
-		Unresolved: uint64(r.Unresolved), SkippedFiles: uint64(r.SkippedCode),
-		GapFamilies: uint32(r.GapFamilies)}
 }
 
 // allSkipped counts the skipped files, with or without code.
@@ -219,7 +207,7 @@ func (a *app) printSummary(s *ingestSummary) error {
 		return a.printValue(s)
 	}
 	seconds := float64(s.ElapsedMillis) / 1000
-	t := newTable("INGESTED", s.Repo+"@"+shortRevision(s.Revision))
+	t := newTable("INGESTED", s.Repo+"@"+render.ShortRevision(s.Revision))
 	t.add("files", s.Files)
 	for _, reason := range slices.Sorted(maps.Keys(s.Skipped)) {
 		t.add("  skipped", fmt.Sprintf("%d %s", s.Skipped[reason], reason))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 const (
@@ -68,7 +69,7 @@ func jobTable(list ...proto.Message) *table {
 	for _, m := range list {
 		switch m := m.(type) {
 		case *adminv1.Job:
-			t.add(shortJob(m.GetOperation()), m.GetSource().GetRepo(), stateName(m.GetState()),
+			t.add(shortJob(m.GetOperation()), m.GetSource().GetRepo(), render.JobState(m.GetState()),
 				progressBar(m), timeText(jobChanged(m)), m.GetNote())
 		case *adminv1.Operator:
 			state, note := operatorState(m)
@@ -84,10 +85,6 @@ func shortJob(operation string) string { return strings.TrimPrefix(operation, al
 
 func jobChanged(j *adminv1.Job) int64 {
 	return max(j.GetQueuedMillis(), j.GetStartedMillis(), j.GetEndedMillis())
-}
-
-func stateName(s adminv1.JobState) string {
-	return strings.ToLower(strings.TrimPrefix(s.String(), "JOB_STATE_"))
 }
 
 func timeText(millis int64) string {
@@ -163,7 +160,7 @@ func jobDetails(op *longrunningpb.Operation) *table {
 	if j.GetHistory() > 0 {
 		t.add("history", j.GetHistory())
 	}
-	t.add("state", stateName(j.GetState()))
+	t.add("state", render.JobState(j.GetState()))
 	t.add("progress", progressBar(j))
 	t.add("note", j.GetNote())
 	t.add("worker", j.GetWorker())

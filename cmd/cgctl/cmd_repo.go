@@ -17,6 +17,7 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
@@ -46,26 +47,10 @@ func repoTable(repos []*adminv1.Repository) *table {
 	t := newTable("NAME", "REVISION", "AT", "FILES", "LINES", "VERTICES", "EDGES", "UNRESOLVED",
 		"IMPORTING").numbers(3, 4, 5, 6, 7)
 	for _, r := range repos {
-		t.add(r.GetName(), shortRevision(r.GetRevision()), instant(r.GetTimestamp()), r.GetFiles(),
+		t.add(r.GetName(), render.ShortRevision(r.GetRevision()), instant(r.GetTimestamp()), r.GetFiles(),
 			r.GetLines(), r.GetVertices(), r.GetEdges(), r.GetUnresolved(), r.GetImporting())
 	}
 	return t
-}
-
-// oneRepository returns the repository of a name.
-func oneRepository(ctx context.Context, c *codegraph.Client, name string) (*adminv1.Repository,
-	error) {
-	resp, err := c.Repositories(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range resp.GetRepositories() {
-		if r.GetName() == name {
-			return r, nil
-		}
-	}
-	return nil, graph.Errorf("", graph.KindNotFound, "there is no repository %q", name).
-		WithRemedy("`cgctl repo list` lists them")
 }
 
 func (a *app) repoShowCommand() *cobra.Command {
@@ -73,7 +58,7 @@ func (a *app) repoShowCommand() *cobra.Command {
 		Example: "  cgctl repo show shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.ask(cmd, func(ctx context.Context, c *codegraph.Client) error {
-				r, err := oneRepository(ctx, c, args[0])
+				r, err := importer.FindRepository(ctx, c, args[0])
 				if graph.IsKind(err, graph.KindNotFound) {
 					r, err = addedRepository(ctx, c, args[0], err)
 				}
@@ -117,7 +102,7 @@ func repoDetails(r *adminv1.Repository) *table {
 	t.add("packages", strings.Join(r.GetPackages(), ", "))
 	var inputs, foreign []string
 	for _, in := range r.GetInputs() {
-		inputs = append(inputs, in.GetRepo()+" at "+shortRevision(in.GetRevision()))
+		inputs = append(inputs, in.GetRepo()+" at "+render.ShortRevision(in.GetRevision()))
 	}
 	for _, f := range r.GetForeign() {
 		foreign = append(foreign, f.GetPackage()+" of "+f.GetRepo())
@@ -162,7 +147,7 @@ func (a *app) deleteRepository(ctx context.Context, c *codegraph.Client, name st
 	if forgotten != nil && !graph.IsKind(forgotten, graph.KindNotFound) {
 		return forgotten
 	}
-	if _, err := oneRepository(ctx, c, name); err != nil {
+	if _, err := importer.FindRepository(ctx, c, name); err != nil {
 		if forgotten == nil && graph.IsKind(err, graph.KindNotFound) {
 			return nil
 		}

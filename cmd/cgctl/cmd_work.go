@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/codegraphdb/codegraph"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/checkout"
 )
@@ -86,11 +87,11 @@ func (a *app) work(ctx context.Context, f workFlags) error {
 	if err != nil {
 		return err
 	}
-	w := &worker{app: a, cache: cache, host: host,
-		id: fmt.Sprintf("%s pid %d %s", host, os.Getpid(), uuid.NewString()[:8])}
+	id := fmt.Sprintf("%s pid %d %s", host, os.Getpid(), uuid.NewString()[:8])
 	return a.connect(ctx, func(ctx context.Context, c *codegraph.Client) error {
-		w.client = c
-		return w.run(ctx, f.idle)
+		w := &importer.Worker{Importer: a.importer(c), Jobs: c, Repositories: c, Cache: cache,
+			ID: id, Host: host}
+		return w.Run(ctx, f.idle)
 	})
 }
 

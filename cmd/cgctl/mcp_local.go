@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/codegraphdb/codegraph"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/gateway/tools"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/localcluster"
@@ -169,11 +169,11 @@ func (l *localGraph) watch(ctx context.Context) error {
 			}
 		}
 	}()
-	quiet := *l.app
-	quiet.out = io.Discard // stdout belongs to the protocol
-	w := watch{app: &quiet, client: client, path: l.root, index: codegraph.IndexDefault, replace: true,
-		ready: func() { l.setStatus(statusReady) }}
-	err = w.run(ctx)
+	w := l.app.watcher(client, l.root)
+	w.Index, w.Replace = codegraph.IndexDefault, true
+	w.OnReady = func() { l.setStatus(statusReady) }
+	w.OnUpdate = func(*importer.Update) error { return nil } // stdout belongs to the protocol
+	err = w.Run(ctx)
 	return cmp.Or(context.Cause(ctx), err)
 }
 

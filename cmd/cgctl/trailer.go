@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -111,10 +110,7 @@ func instant(ts uint64) string {
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-const (
-	shownRevisions = 3
-	shownCommit    = 12
-)
+const shownRevisions = 3
 
 func revisions(refs []*queryv1.RevisionRef) []string {
 	var out []string
@@ -122,17 +118,9 @@ func revisions(refs []*queryv1.RevisionRef) []string {
 		if i == shownRevisions {
 			return append(out, fmt.Sprintf("%d more repositories", len(refs)-i))
 		}
-		out = append(out, r.GetRepo()+"@"+shortRevision(r.GetRevision()))
+		out = append(out, r.GetRepo()+"@"+render.ShortRevision(r.GetRevision()))
 	}
 	return out
-}
-
-// longHash matches what shortRevision cuts.
-var longHash = regexp.MustCompile(`[0-9a-f]{13,}`)
-
-// shortRevision cuts hashes, not what stands around them.
-func shortRevision(rev string) string {
-	return longHash.ReplaceAllStringFunc(rev, func(h string) string { return h[:shownCommit] })
 }
 
 func elapsed(micros uint64) string {

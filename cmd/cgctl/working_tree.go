@@ -13,8 +13,10 @@ import (
 	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/cmd/cgctl/importer"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest"
+	"github.com/codegraphdb/codegraph/internal/render"
 )
 
 // maxChangeBytes keeps a check within the server's limit on requests.
@@ -28,7 +30,7 @@ func (a *app) workingTreeChange(ctx context.Context, c *codegraph.Client, job ch
 		return nil, err
 	}
 	defer func() { _ = project.Close() }()
-	repo, err := oneRepository(ctx, c, cmp.Or(job.repo, project.Name))
+	repo, err := importer.FindRepository(ctx, c, cmp.Or(job.repo, project.Name))
 	if graph.IsKind(err, graph.KindNotFound) {
 		err = graph.Errorf("", graph.KindNotFound, "there is no repository %q",
 			cmp.Or(job.repo, project.Name)).WithRemedy("ingest the base revision, or name it with --repo")
@@ -47,7 +49,7 @@ func (a *app) workingTreeChange(ctx context.Context, c *codegraph.Client, job ch
 	}
 	if size := int64(proto.Size(req)); size > maxChangeBytes {
 		return nil, graph.Errorf("", graph.KindLimit, "%d files differ from %s, which takes %s; the "+
-			"limit is %s", len(req.GetFiles()), shortRevision(base.GetRevision()), graph.Size(size),
+			"limit is %s", len(req.GetFiles()), render.ShortRevision(base.GetRevision()), graph.Size(size),
 			graph.Size(maxChangeBytes)).
 			WithRemedy("choose a closer --base, or ingest the change and use `cgctl diff`")
 	}
@@ -63,7 +65,7 @@ func (a *app) findBase(ctx context.Context, c *codegraph.Client, project *ingest
 		switch {
 		case ok:
 			if ref, ok = project.MergeBase(ctx, commit); !ok {
-				return nil, invalid("HEAD and %s have no common commit", shortRevision(commit)).
+				return nil, invalid("HEAD and %s have no common commit", render.ShortRevision(commit)).
 					WithRemedy("fetch the full history if this is a shallow clone")
 			}
 		case gitName(ref):
@@ -119,7 +121,7 @@ func (a *app) changedFiles(ctx context.Context, c *codegraph.Client, project *in
 	for _, path := range project.ChangedSince(ctx, base.GetRevision()) {
 		edited[path] = true
 	}
-	state := a.openState(project.Root)
+	state := a.importer(c).OpenState(statePath(a.env), project.Root)
 	defer func() { _ = state.Close() }()
 	sink := &changeSink{}
 	_, err = ingest.Run(ctx, project, ingest.Options{Repo: id, Trees: state.Trees(),

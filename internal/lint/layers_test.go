@@ -189,12 +189,14 @@ const layers = `
     ingest/checkout codegraph gateway < cmd/codegraphd
 5 | graph internal/safetext               < cmd/cgctl/shell
 5 | graph ingest                          < cmd/cgctl/saves
+5 | codegraph graph api/... ingest ingest/checkout internal/render internal/safetext
+    cmd/cgctl/saves < cmd/cgctl/importer
 5 | graph api/... internal/shardsearch    < cmd/cgctl/policy
 5 | api/... internal/safetext             < cmd/cgctl/report
 5 | graph api/...                         < cmd/cgctl/patch
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
-    cmd/cgctl/shell cmd/cgctl/saves internal/units internal/buildinfo graph/document backup
+    cmd/cgctl/shell cmd/cgctl/importer internal/units internal/buildinfo graph/document backup
     backup/store cmd/cgctl/rollout internal/certs internal/safetext internal/render
     gateway/tools cmd/cgctl/policy cmd/cgctl/report cmd/cgctl/patch < cmd/cgctl
 
@@ -233,6 +235,7 @@ const testLayers = `
 4 | chaos/toydb                           < chaos/cmd/chaos
 5 | internal/localcluster codegraph       < cmd/codegraphd
 5 | node/settings                         < cmd/cgctl
+5 | api                                   < cmd/cgctl/importer
 `
 
 // layer is one line of the table.

@@ -1,104 +1,36 @@
-package main
+package importer
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
 	"github.com/fsnotify/fsnotify"
 
+	"github.com/codegraphdb/codegraph/ingest"
 	"github.com/codegraphdb/codegraph/internal/eventually"
 )
 
-// TestWatch saves files of a tree that is watched: an edit of a body is taken in by itself, a
-// change that others may notice is said to be one, and a new file is found.
-func TestWatch(t *testing.T) {
-	dir, f := project(t), &fakeIngest{}
-	env := map[string]string{"CGCTL_ADDRESS": serve(t, &fakeNode{}, f)}
-	ctx, cancel := context.WithCancel(t.Context())
-	in, out := io.Pipe()
-	a := &app{in: strings.NewReader(""), out: out, err: io.Discard,
-		env: func(key string) string { return env[key] }}
-	ended := make(chan int, 1)
-	go func() {
-		ended <- a.run(ctx, []string{"watch", dir, "--name", "demo", "-o", "json"})
-		out.Close()
-	}()
-	lines := bufio.NewScanner(in)
-	next := func() (l savedLine) {
-		t.Helper()
-		if !lines.Scan() {
-			t.Fatal("watch has ended")
-		}
-		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
-			t.Fatal(err)
-		}
-		return l
-	}
-	beside := t.TempDir()
-	write := func(name, text string) { // at once, so that nobody sees half of it
-		t.Helper()
-		err := os.WriteFile(filepath.Join(beside, name), []byte(text), 0o600)
-		if err == nil {
-			err = os.Rename(filepath.Join(beside, name), filepath.Join(dir, name))
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if l := next(); len(l.Saved) != 0 || l.Rows == 0 {
-		t.Errorf("at first: %+v", l)
-	}
-	write("main.go", "package main\n\nfunc main() { help(); help() }\n\nfunc help() {}\n")
-	body := next()
-	if !slices.Equal(body.Saved, []string{"main.go"}) || body.Files != 1 || len(body.Changed) > 0 {
-		t.Errorf("a body: %+v", body)
-	}
-	write("main.go", "package main\n\nfunc main() { help() }\n\nfunc help() int { return 1 }\n")
-	if l := next(); l.Files != 1 || l.Revision == body.Revision {
-		t.Errorf("a signature: %+v", l)
-	}
-	write("more.go", "package main\n\nfunc Help() { help() }\n")
-	if l := next(); !slices.Equal(l.Changed, []string{"Help"}) {
-		t.Errorf("a new file: %+v", l)
-	}
-	cancel()
-	for lines.Scan() {
-	}
-	if code := <-ended; code != exitInterrupted {
-		t.Errorf("exit %d", code)
-	}
-}
-
 // watched is a running watch and what it has said.
 type watched struct {
-	*watch
+	*Watcher
 	mu    sync.Mutex
-	lines []savedLine // guarded by mu
+	lines []Update // guarded by mu
 }
 
-// Write implements io.Writer: it takes one line at a time.
-func (w *watched) Write(b []byte) (int, error) {
-	var l savedLine
-	if err := json.Unmarshal(b, &l); err != nil {
-		return 0, err
-	}
+func (w *watched) record(u *Update) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.lines = append(w.lines, l)
-	return len(b), nil
+	w.lines = append(w.lines, *u)
+	return nil
 }
 
 // said returns what was said after the first n lines.
-func (w *watched) said(n int) []savedLine {
+func (w *watched) said(n int) []Update {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.lines[n:])
@@ -107,28 +39,19 @@ func (w *watched) said(n int) []savedLine {
 // watching watches a tree for a cluster, from when it was first taken in until the test ends.
 func watching(t *testing.T, dir string, k *keptIngest) *watched {
 	t.Helper()
-	address := serve(t, &fakeNode{}, k)
 	w := &watched{}
-	a := &app{out: w, err: io.Discard, env: func(string) string { return "" }}
-	a.flags.addresses, a.flags.output = []string{address}, "json"
-	var err error
-	if a.config, err = loadConfig(filepath.Join(t.TempDir(), "config")); err != nil {
-		t.Fatal(err)
-	}
+	w.Watcher = &Watcher{Importer: testImporter(t, k), Path: dir, Name: "demo", OnReady: func() {},
+		OnUpdate: w.record, StartProgress: func() (func(ingest.Progress), func()) {
+			return func(ingest.Progress) {}, func() {}
+		}}
 	ctx, cancel := context.WithCancel(t.Context())
-	c, closed, err := a.dial(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.watch = &watch{app: a, client: c, path: dir, name: "demo"}
 	ended := make(chan error, 1)
-	go func() { ended <- w.run(ctx) }()
+	go func() { ended <- w.Run(ctx) }()
 	t.Cleanup(func() {
 		cancel()
 		if err := <-ended; !errors.Is(err, context.Canceled) {
 			t.Errorf("watch ended: %v", err)
 		}
-		closed()
 	})
 	eventually.True(t, "the tree is taken in", func() bool { return len(w.said(0)) > 0 })
 	return w
@@ -166,17 +89,17 @@ func TestWatchEqualsClean(t *testing.T) {
 	for _, s := range []struct {
 		name string
 		do   func()
-		want func(l savedLine) bool // of one of the lines; nil: none is looked for
+		want func(l Update) bool // of one of the lines; nil: none is looked for
 	}{
 		{"an edit of a body", func() {
 			e.write("lib/lib.go", "package lib\n\nfunc Get() int {\n\tprintln()\n\treturn 1\n}\n\n"+
 				"var one = Get()\n")
-		}, func(l savedLine) bool { return l.Files == 1 && l.Steps != nil && len(l.Changed) == 0 }},
+		}, func(l Update) bool { return l.Files == 1 && l.Steps != nil && len(l.Changed) == 0 }},
 		{"a changed export", func() {
 			e.write("lib/lib.go", "package lib\n\nfunc Get() bool { return true }\n\nvar one = Get()\n")
-		}, func(l savedLine) bool { return slices.Contains(l.Changed, "Get") && l.Dependents == 1 }},
+		}, func(l Update) bool { return slices.Contains(l.Changed, "Get") && l.Dependents == 1 }},
 		{"a new file", func() { e.write("lib/more.go", "package lib\n\nfunc More() { Get() }\n") },
-			func(l savedLine) bool { return slices.Contains(l.Changed, "More") }},
+			func(l Update) bool { return slices.Contains(l.Changed, "More") }},
 		{"a new directory", func() {
 			n := len(w.said(0))
 			e.do(os.MkdirAll(e.path("new/deep"), 0o700))
@@ -188,9 +111,9 @@ func TestWatchEqualsClean(t *testing.T) {
 		{"it comes back", func() { e.write("new/deep/x.go", "package deep\n\nfunc X() {}\n") }, nil},
 		{"a manifest", func() { e.write("go.mod", "module example.org/other\n\ngo 1.26\n") }, nil},
 		{"a syntax error", func() { e.write("lib/more.go", "package lib\n\nfunc More() { Get( }\n") },
-			func(l savedLine) bool { return len(l.Gaps) == 1 && l.Gaps[0].Status == "partial" }},
+			func(l Update) bool { return len(l.Gaps) == 1 && l.Gaps[0].Status == "partial" }},
 		{"no text any more", func() { e.write("lib/more.go", "package lib\n\x00") },
-			func(l savedLine) bool { return len(l.Gaps) == 1 && l.Gaps[0].Status == "skipped" }},
+			func(l Update) bool { return len(l.Gaps) == 1 && l.Gaps[0].Status == "skipped" }},
 		{"somebody else's ingest", func() {
 			take(t, k, project(t))
 			e.write("main.go", "package main\n\nfunc main() { help(); help() }\n\nfunc help() {}\n")
@@ -201,7 +124,7 @@ func TestWatchEqualsClean(t *testing.T) {
 			w.events.Source.Errors <- fsnotify.ErrEventOverflow
 		}, nil},
 		{"an edit after them", func() { e.write("main.go", "package main\n\nfunc main() { main() }\n") },
-			func(l savedLine) bool { return l.Steps != nil }},
+			func(l Update) bool { return l.Steps != nil }},
 	} {
 		n := len(w.said(0))
 		s.do()

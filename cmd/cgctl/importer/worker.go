@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"cmp"
@@ -14,27 +14,30 @@ import (
 	"github.com/codegraphdb/codegraph/ingest"
 	"github.com/codegraphdb/codegraph/ingest/checkout"
 	"github.com/codegraphdb/codegraph/internal/pace"
+	"github.com/codegraphdb/codegraph/internal/render"
 	"github.com/codegraphdb/codegraph/internal/safetext"
 )
 
-// worker does jobs, one at a time. That a revision gets in once, whoever else has had the job, is
+// Worker does jobs, one at a time. That a revision gets in once, whoever else has had the job, is
 // due to three things: before each revision it looks where the repository is, the import is opened
 // on condition that it is still there, and it is committed only while the job is its own.
-type worker struct {
-	app    *app
-	client *codegraph.Client
-	cache  *checkout.Cache
-	id     string
-	host   string
+type Worker struct {
+	Importer
+	Jobs         JobClient
+	Repositories RepositoryClient
+	Cache        *checkout.Cache
+	ID           string
+	Host         string
+
 	listed time.Time // when removeOrphans last asked for the sources
 }
 
 const lookAgain = time.Second // while something is in the way
 
-// run does jobs until ctx ends, or there was none for so long; zero waits for ever.
-func (w *worker) run(ctx context.Context, idle time.Duration) error {
+// Run does jobs until ctx ends, or there was none for so long; zero waits for ever.
+func (w *Worker) Run(ctx context.Context, idle time.Duration) error {
 	for since := time.Now(); ctx.Err() == nil && (idle == 0 || time.Since(since) < idle); {
-		resp, err := w.client.LeaseJob(ctx, &adminv1.LeaseJobRequest{Worker: w.id, Host: w.host})
+		resp, err := w.Jobs.LeaseJob(ctx, &adminv1.LeaseJobRequest{Worker: w.ID, Host: w.Host})
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
@@ -54,10 +57,10 @@ func (w *worker) run(ctx context.Context, idle time.Duration) error {
 }
 
 // do does a job and says what came of it.
-func (w *worker) do(ctx context.Context, job *adminv1.Job) {
+func (w *Worker) do(ctx context.Context, job *adminv1.Job) {
 	w.log(job, "attempt %d, from %s", job.GetAttempt(),
 		safetext.RedactURL(job.GetSource().GetUrl()))
-	h := hold(ctx, w.client, job)
+	h := hold(ctx, w.Jobs, job)
 	note, err := w.takeIn(h)
 	lost := context.Cause(h.ctx)
 	h.release()
@@ -73,16 +76,16 @@ func (w *worker) do(ctx context.Context, job *adminv1.Job) {
 		end.State, end.Note = adminv1.JobState_JOB_STATE_FAILED, plainText(err.Error())
 		end.ErrorKind = graph.KindOf(err).String()
 	}
-	w.log(job, "%s: %s", stateName(end.GetState()), end.GetNote())
+	w.log(job, "%s: %s", render.JobState(end.GetState()), end.GetNote())
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewWithin)
 	defer cancel()
-	if err := w.client.EndJob(ctx, end); err != nil { // its lease ends; who gets it finds it done
+	if err := w.Jobs.EndJob(ctx, end); err != nil { // its lease ends; who gets it finds it done
 		w.log(job, "cannot report the result to the cluster: %v", err)
 	}
 }
 
-func (w *worker) log(job *adminv1.Job, format string, args ...any) {
-	w.app.note("job %d, %s: %s", job.GetId(), job.GetSource().GetRepo(),
+func (w *Worker) log(job *adminv1.Job, format string, args ...any) {
+	w.Logf("job %d, %s: %s", job.GetId(), job.GetSource().GetRepo(),
 		fmt.Sprintf(format, args...))
 }
 
@@ -99,9 +102,9 @@ func plainText(s string) string {
 }
 
 // takeIn brings the revisions of a job in and returns what there is to say.
-func (w *worker) takeIn(h *held) (string, error) {
+func (w *Worker) takeIn(h *held) (string, error) {
 	src := h.job.GetSource()
-	clone, err := w.cache.Clone(src.GetRepo(), checkout.Source{URL: src.GetUrl(),
+	clone, err := w.Cache.Clone(src.GetRepo(), checkout.Source{URL: src.GetUrl(),
 		Credentials: src.GetCredentialsFile()})
 	if err != nil {
 		return "", err
@@ -125,7 +128,7 @@ func (w *worker) takeIn(h *held) (string, error) {
 }
 
 // follow brings in what of a line of commits is not in yet.
-func (w *worker) follow(h *held, clone *checkout.Clone, line []string) (string, error) {
+func (w *Worker) follow(h *held, clone *checkout.Clone, line []string) (string, error) {
 	for done, failed := 0, 0; ; {
 		left, err := w.next(h, clone, line)
 		switch {
@@ -161,7 +164,7 @@ func passes(err error) bool {
 }
 
 // next brings in the first commit of the line that is still missing, and returns how many were.
-func (w *worker) next(h *held, clone *checkout.Clone, line []string) (int, error) {
+func (w *Worker) next(h *held, clone *checkout.Clone, line []string) (int, error) {
 	stored, err := w.stored(h.ctx, h.job.GetSource().GetRepo())
 	if err != nil {
 		return 0, err
@@ -182,18 +185,19 @@ func (w *worker) next(h *held, clone *checkout.Clone, line []string) (int, error
 func summary(job *adminv1.Job, done int, target string) string {
 	switch {
 	case done == 1:
-		return "at " + shortRevision(target)
+		return "at " + render.ShortRevision(target)
 	case done > 1:
-		return fmt.Sprintf("%d revisions, at %s", done, shortRevision(target))
+		return fmt.Sprintf("%d revisions, at %s", done, render.ShortRevision(target))
 	case job.GetHistory() > 1 && !job.GetRewind():
-		return shortRevision(target) + " is current already; use --rewind to ingest earlier commits"
+		return render.ShortRevision(target) +
+			" is current already; use --rewind to ingest earlier commits"
 	}
-	return shortRevision(target) + " is current already"
+	return render.ShortRevision(target) + " is current already"
 }
 
 // stored returns the repository as the cluster has it, an empty one if it has none.
-func (w *worker) stored(ctx context.Context, name string) (*adminv1.Repository, error) {
-	r, err := oneRepository(ctx, w.client, name)
+func (w *Worker) stored(ctx context.Context, name string) (*adminv1.Repository, error) {
+	r, err := FindRepository(ctx, w.Repositories, name)
 	if graph.IsKind(err, graph.KindNotFound) {
 		return &adminv1.Repository{}, nil
 	}
@@ -224,13 +228,13 @@ func remaining(stored *adminv1.Repository, job *adminv1.Job, line []string,
 		}
 	}
 	return nil, graph.Errorf("", graph.KindConflict, "%s does not descend from %s, the current "+
-		"revision of repository %s", shortRevision(line[len(line)-1]), shortRevision(current),
-		stored.GetName()).WithRemedy("use `cgctl repo sync %s --rewind` to ingest it anyway",
-		stored.GetName())
+		"revision of repository %s", render.ShortRevision(line[len(line)-1]),
+		render.ShortRevision(current), stored.GetName()).
+		WithRemedy("use `cgctl repo sync %s --rewind` to ingest it anyway", stored.GetName())
 }
 
 // one brings one commit in, if the repository is still as it was found.
-func (w *worker) one(h *held, clone *checkout.Clone, commit string,
+func (w *Worker) one(h *held, clone *checkout.Clone, commit string,
 	stored *adminv1.Repository) error {
 	h.show("check out", 0, 0)
 	if err := clone.CheckOut(h.ctx, commit); err != nil {
@@ -241,17 +245,17 @@ func (w *worker) one(h *held, clone *checkout.Clone, commit string,
 		return err
 	}
 	defer project.Close()
-	state := w.app.openStateIn(clone.StateDir(), project.Root)
+	state := w.OpenState(clone.StateDir(), project.Root)
 	defer state.Close()
 	expect := graph.Timestamp(stored.GetTimestamp())
 	began := time.Now()
-	done, err := w.app.takeIn(h.ctx, w.client, project, taking{
-		open: codegraph.OpenOptions{Repo: h.job.GetSource().GetRepo(), Revision: commit,
+	done, err := w.Ingest(h.ctx, project, Request{
+		Open: codegraph.OpenOptions{Repo: h.job.GetSource().GetRepo(), Revision: commit,
 			Replace: h.job.GetReplace(), MakeCurrent: true, // remaining has seen to the order
 			Expect: &expect, PinLast: h.job.GetHistory(), Index: codegraph.IndexDefault,
-			Holder: fmt.Sprintf("job %d on %s", h.job.GetId(), w.id)},
-		state: state,
-		show:  func(p ingest.Progress) { h.show(p.Phase, uint64(p.Files), uint64(p.Total)) },
+			Holder: fmt.Sprintf("job %d on %s", h.job.GetId(), w.ID)},
+		State:    state,
+		Progress: func(p ingest.Progress) { h.show(p.Phase, uint64(p.Files), uint64(p.Total)) },
 		ready: func(context.Context) error {
 			h.show("commit", 0, 0)
 			return h.renew()
@@ -259,14 +263,14 @@ func (w *worker) one(h *held, clone *checkout.Clone, commit string,
 	if err != nil {
 		return err
 	}
-	w.log(h.job, "%s: %d files, %d lines in %.1f s", shortRevision(commit), done.stats.GetFiles(),
-		done.stats.GetLines(), time.Since(began).Seconds())
+	w.log(h.job, "%s: %d files, %d lines in %.1f s", render.ShortRevision(commit),
+		done.Stats.GetFiles(), done.Stats.GetLines(), time.Since(began).Seconds())
 	return nil
 }
 
 // audit compares random files of the revision that was just taken in with the graph. What it finds
 // is a metric and a line of the log; the revision is in whatever it finds.
-func (w *worker) audit(h *held, clone *checkout.Clone) {
+func (w *Worker) audit(h *held, clone *checkout.Clone) {
 	h.show("audit", 0, 0)
 	found, err := w.audited(h, clone)
 	switch {
@@ -280,14 +284,14 @@ func (w *worker) audit(h *held, clone *checkout.Clone) {
 	}
 }
 
-func (w *worker) audited(h *held, clone *checkout.Clone) (*audited, error) {
+func (w *Worker) audited(h *held, clone *checkout.Clone) (*AuditResult, error) {
 	project, err := ingest.Discover(h.ctx, clone.Dir(), ingest.DiscoverOptions{GitEnv: clone.Env()})
 	if err != nil {
 		return nil, err
 	}
 	defer project.Close()
-	state := w.app.openStateIn(clone.StateDir(), project.Root)
+	state := w.OpenState(clone.StateDir(), project.Root)
 	defer state.Close()
-	return audit(h.ctx, w.client, project, auditing{repo: h.job.GetSource().GetRepo(),
-		files: auditFiles, seed: h.job.GetId(), state: state})
+	return Audit(h.ctx, w.Repositories, project, AuditRequest{Repo: h.job.GetSource().GetRepo(),
+		Files: AuditFiles, Seed: h.job.GetId(), state: state})
 }

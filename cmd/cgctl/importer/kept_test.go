@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"context"
@@ -117,8 +117,5 @@ func clean(t *testing.T, dir string) *keptIngest {
 // take takes a tree in as somebody else does.
 func take(t *testing.T, k *keptIngest, dir string) {
 	t.Helper()
-	env := map[string]string{"CGCTL_ADDRESS": serve(t, &fakeNode{}, k)}
-	if _, errOut, code := (invocation{env: env}).run("ingest", dir, "--name", "demo"); code != 0 {
-		t.Fatalf("exit %d: %s", code, errOut)
-	}
+	ingestTree(t, testImporter(t, k), dir, Request{})
 }

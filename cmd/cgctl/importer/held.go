@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/codegraphdb/codegraph"
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/pace"
@@ -20,7 +19,7 @@ const (
 
 // held is a job that a worker has. It is renewed until release.
 type held struct {
-	client *codegraph.Client
+	client JobClient
 	job    *adminv1.Job
 	ctx    context.Context // ends when the job is somebody else's, or nobody's
 	cancel context.CancelCauseFunc
@@ -30,7 +29,7 @@ type held struct {
 	req *adminv1.RenewJobRequest
 }
 
-func hold(ctx context.Context, c *codegraph.Client, job *adminv1.Job) *held {
+func hold(ctx context.Context, c JobClient, job *adminv1.Job) *held {
 	h := &held{client: c, job: job, req: &adminv1.RenewJobRequest{Id: job.GetId(),
 		Attempt: job.GetAttempt(), Progress: &adminv1.JobProgress{}}}
 	h.ctx, h.cancel = context.WithCancelCause(ctx)

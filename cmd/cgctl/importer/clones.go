@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"context"
@@ -7,8 +7,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
-
-	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 )
 
 // freshHeader is the response header with which node/jobs marks a list of sources as up to date.
@@ -19,26 +17,30 @@ const removeOrphansEvery = 30 * time.Second
 
 // removeOrphans removes the clones of repositories that were deleted. A list that is not marked as
 // fresh may lack live sources, so it removes nothing.
-func (w *worker) removeOrphans(ctx context.Context) {
-	if time.Since(w.listed) < removeOrphansEvery || w.cache.Empty() {
+func (w *Worker) removeOrphans(ctx context.Context) {
+	if time.Since(w.listed) < removeOrphansEvery || w.Cache.Empty() {
 		return
 	}
 	w.listed = time.Now()
 	var header metadata.MD
-	resp, err := w.client.Sources(context.WithValue(ctx, headerKey{}, &header), "")
+	resp, err := w.Jobs.Sources(context.WithValue(ctx, headerKey{}, &header), "")
 	if err != nil || !slices.Contains(header.Get(freshHeader), "true") {
 		return // a later round tries again
 	}
-	if err := w.cache.Retain(texts(resp.GetSources(), (*adminv1.Source).GetUrl)); err != nil {
-		w.app.note("cannot remove the clone of a deleted repository: %v", err)
+	var urls []string
+	for _, source := range resp.GetSources() {
+		urls = append(urls, source.GetUrl())
+	}
+	if err := w.Cache.Retain(urls); err != nil {
+		w.Logf("cannot remove the clone of a deleted repository: %v", err)
 	}
 }
 
 // headerKey is the context key of a *metadata.MD that receives the response header of a call.
 type headerKey struct{}
 
-// captureHeader returns the interceptor that serves headerKey.
-func captureHeader() grpc.UnaryClientInterceptor {
+// CaptureHeader returns the interceptor through which a Worker reads response headers.
+func CaptureHeader() grpc.UnaryClientInterceptor {
 	return func(ctx context.Context, method string, req, reply any, conn *grpc.ClientConn,
 		invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 		if header, ok := ctx.Value(headerKey{}).(*metadata.MD); ok {
