@@ -166,10 +166,9 @@ var EdgeProperties = []PropertyInfo{
 
 // labelGroups are labels that stand for several kinds.
 var labelGroups = map[string]KindSet{
-	"Symbol": NewKindSet(Class, Struct, Interface, Enum, EnumMember, TypeAlias, Function, Method,
-		Constructor, Field, Variable, Constant),
-	"Callable": NewKindSet(Function, Method, Constructor),
-	"Type":     NewKindSet(Class, Struct, Interface, Enum, TypeAlias),
+	"Symbol":   SymbolKinds,
+	"Callable": CallableKinds,
+	"Type":     TypeKinds,
 }
 
 // LabelGroupNames lists the labels that stand for several kinds, sorted.

@@ -34,8 +34,7 @@ const (
 )
 
 // typeKinds are the kinds of types: their callers are those who make a value of them.
-var typeKinds = graph.NewKindSet(graph.Class, graph.Struct, graph.Interface, graph.Enum,
-	graph.TypeAlias)
+const typeKinds = graph.TypeKinds
 
 // GetSymbol returns the symbol that ref names.
 func (e *Env) GetSymbol(ctx context.Context, ref Ref) (*Symbol, *Trailer, error) {

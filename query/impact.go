@@ -201,10 +201,9 @@ func (w *impactWalk) visit(h hop, as reach) error {
 func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []Relation) error {
 	const most = 1024
 	vs := []*read.Vertex{start}
-	callables := graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
 	more := false
 	for _, v := range w.seeds[1:] { // what the symbol holds
-		if v.Props != nil && callables.Has(v.Props.Kind) {
+		if v.Props != nil && v.Props.Kind.Callable() {
 			if more = len(vs) == most; more {
 				break
 			}
@@ -213,7 +212,7 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 	}
 	for i := range out {
 		s := out[i].Symbol
-		if !callables.Has(s.Kind) {
+		if !s.Kind.Callable() {
 			continue
 		}
 		if len(vs) == most {

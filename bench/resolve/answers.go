@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query"
 	"github.com/codegraphdb/codegraph/query/querytest/memory"
 )
@@ -18,8 +17,6 @@ type Answers struct {
 	Complete  int `json:"complete"`
 	Lacking   int `json:"lacking"` // complete, but the compiler knows a call that is not listed
 }
-
-var functionKinds = graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
 
 // answers asks the query engine for the callers of every function that the compiler knows (RE6).
 func (c *comparison) answers(ctx context.Context, src string) error {
@@ -35,7 +32,7 @@ func (c *comparison) answers(ctx context.Context, src string) error {
 	}
 	for at, d := range c.truth.defs {
 		ours := c.ours.defs[at]
-		if !c.graded(at) || d.leftOut() || len(ours) == 0 || !functionKinds.Has(ours[0].Kind) {
+		if !c.graded(at) || d.leftOut() || len(ours) == 0 || !ours[0].Kind.Callable() {
 			continue
 		}
 		answer, err := env.Callers(ctx, query.Ref{Symbol: ours[0].Key})

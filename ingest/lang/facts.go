@@ -185,8 +185,6 @@ type Definition struct {
 	graph.Measures
 }
 
-var callables = graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
-
 // Vertex adds a vertex and returns the scope of its body.
 func (f *Facts) Vertex(d Definition) Scope {
 	v := graph.Vertex{ID: d.Sym.ID, Kind: d.Kind, Key: d.Sym.Key, Name: d.Name, Repo: f.Owner.Repo,
@@ -198,7 +196,7 @@ func (f *Facts) Vertex(d Definition) Scope {
 	if d.Body != 0 {
 		v.BodyHash = f.tree.BodyHash(d.Body)
 	}
-	if callables.Has(d.Kind) && d.Node != 0 && d.Measures == (graph.Measures{}) {
+	if d.Kind.Callable() && d.Node != 0 && d.Measures == (graph.Measures{}) {
 		head := d.Node
 		if d.Body != 0 {
 			head = f.tree.holder(d.Node, d.Body)

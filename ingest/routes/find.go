@@ -227,8 +227,6 @@ func (x *finder) unwrap(i int) int {
 	return i
 }
 
-var callables = graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
-
 // around returns the callable that a place belongs to, or else the file.
 func (x *finder) around(i int) *lang.Symbol {
 	line, column := x.t.Position(x.t.Start(i))
@@ -238,7 +236,7 @@ func (x *finder) around(i int) *lang.Symbol {
 	x.t.Spend(len(vs))
 	for n := range vs {
 		s := vs[n].Span
-		if callables.Has(vs[n].Kind) && !after(s.Line, s.Column, line, column) &&
+		if vs[n].Kind.Callable() && !after(s.Line, s.Column, line, column) &&
 			after(s.EndLine, s.EndColumn, line, column) && !after(from.Line, from.Column, s.Line, s.Column) {
 			best, from = &lang.Symbol{Key: vs[n].Key, ID: vs[n].ID}, s
 		}
@@ -252,7 +250,7 @@ func (x *finder) definedAt(i int) *lang.Symbol {
 	vs := x.out.Owner.Vertices
 	x.t.Spend(len(vs))
 	for n := range vs {
-		if s := vs[n].Span; callables.Has(vs[n].Kind) && s.Line == line && s.Column == column {
+		if s := vs[n].Span; vs[n].Kind.Callable() && s.Line == line && s.Column == column {
 			return &lang.Symbol{Key: vs[n].Key, ID: vs[n].ID}
 		}
 	}

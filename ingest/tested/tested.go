@@ -45,7 +45,7 @@ func Link(f *lang.File, out *lang.Facts) {
 			continue
 		case v.Kind == graph.File:
 			of = x.file
-		case !callables.Has(v.Kind) || of == nil && (called[v.ID] || helps(f.Language, v.Name)):
+		case !v.Kind.Callable() || of == nil && (called[v.ID] || helps(f.Language, v.Name)):
 			continue
 		case of == nil:
 			of = camel.Words(v.Name)
@@ -78,8 +78,6 @@ func helps(language, name string) bool {
 	}
 	return !slices.Contains(marked, language)
 }
-
-var callables = graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
 
 // linker is one file.
 type linker struct {

@@ -160,7 +160,7 @@ func (m *impact) indirect(r reached, v *graph.Vertex) {
 	if r.depth > 0 {
 		m.symbols = append(m.symbols, r)
 	}
-	if v.Kind == graph.Method || callables.Has(v.Kind) && v.Lang != "go" {
+	if v.Kind == graph.Method || v.Kind.Callable() && v.Lang != "go" {
 		for _, l := range m.unresolved(v.Name) {
 			if family(m.vertex[l.from].Lang) == family(v.Lang) {
 				m.reach(l.from, wayAffected, verb(graph.UnresolvedCall), r)

@@ -62,7 +62,7 @@ func (g *Graph) api() []bool {
 // isTest reports whether a test runner starts a symbol by its name.
 func isTest(v *graph.Vertex) bool {
 	switch {
-	case !v.Has(graph.FlagTest) || !callables.Has(v.Kind) || family(v.Lang) == "typescript":
+	case !v.Has(graph.FlagTest) || !v.Kind.Callable() || family(v.Lang) == "typescript":
 		return false
 	case v.Lang != "go":
 		return strings.HasPrefix(strings.ToLower(v.Name), "test")

@@ -91,7 +91,7 @@ func (d *deadCode) markRoots(ctx context.Context, req DeadCodeRequest, api []boo
 		switch {
 		case !symbolKinds.Has(v.Kind), api[n] && !req.IncludeExported, isTest(v),
 			v.Has(graph.FlagTest) && (v.Lang != "go" || v.Name == "TestMain"),
-			callables.Has(v.Kind) && (v.Name == "main" || v.Name == "Main"),
+			v.Kind.Callable() && (v.Name == "main" || v.Name == "Main"),
 			v.Kind == graph.Function && v.Lang == "go" && v.Name == "init",
 			d.hasEdge(n, graph.NewEdgeSet(graph.Handles)), fixture(v.Path):
 			d.mark(n, live, none)

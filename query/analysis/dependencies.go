@@ -54,7 +54,7 @@ func (g *Graph) condense(level Level, depth int, selected func(*graph.Vertex) bo
 		f := g.files[v.Path]
 		// The path of a package is that of any of its files, which may be a test.
 		if f == nil || f.lang == "" || v.Kind == graph.Package || !selected(v) ||
-			level == LevelFunction && !callables.Has(v.Kind) ||
+			level == LevelFunction && !v.Kind.Callable() ||
 			g.vertex[f.node].Status == graph.StatusSkipped {
 			continue
 		}

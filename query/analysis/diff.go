@@ -147,13 +147,13 @@ func (g *Graph) declaration(ctx context.Context, n node) (declaration, error) {
 	if v.Lang == "go" && v.Kind == graph.Constant && enumerated(v) {
 		return g.enumeratedConstant(n), nil
 	}
-	if !clipped(v) || v.Lang != "go" && (callables.Has(v.Kind) || len(g.members(n)) > 0) ||
+	if !clipped(v) || v.Lang != "go" && (v.Kind.Callable() || len(g.members(n)) > 0) ||
 		v.Kind == graph.Struct || v.Kind == graph.Interface {
 		return spelling(v.Signature, v.Lang), nil
 	}
 	text, err := g.text(ctx, n)
 	d := declaration(spelling(cmp.Or(text, v.Signature), v.Lang))
-	if callables.Has(v.Kind) {
+	if v.Kind.Callable() {
 		d = d.withoutBody()
 	}
 	return d, err

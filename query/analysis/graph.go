@@ -103,12 +103,9 @@ const (
 )
 
 var (
-	callables = graph.NewKindSet(graph.Function, graph.Method, graph.Constructor)
-	typeKinds = graph.NewKindSet(graph.Class, graph.Struct, graph.Interface, graph.Enum,
-		graph.TypeAlias)
-	symbolKinds = callables | typeKinds |
-		graph.NewKindSet(graph.EnumMember, graph.Field, graph.Variable, graph.Constant)
-	modules = graph.NewKindSet(graph.Package, graph.Module)
+	typeKinds   = graph.TypeKinds
+	symbolKinds = graph.SymbolKinds
+	modules     = graph.NewKindSet(graph.Package, graph.Module)
 
 	callEdges = graph.NewEdgeSet(graph.Calls, graph.CallReference)
 	// useEdges stand for a name in the source.

@@ -132,7 +132,7 @@ func validatePlan(s *Symbol, kind Refactoring, to string) error {
 		return invalid("%s already has this name", s.Name)
 	case kind == Rename && !validName(to, s):
 		return invalid("%.100q is not a valid name in %s", to, s.Lang)
-	case kind == ChangeSignature && !callables.Has(s.Kind):
+	case kind == ChangeSignature && !s.Kind.Callable():
 		return invalid("%s is a %s and has no parameters", s.Name, s.Kind)
 	case kind == Move && (path.IsAbs(to) || strings.HasPrefix(path.Clean(to), "..")):
 		return invalid("the destination must be relative to the repository's root")

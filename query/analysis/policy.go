@@ -377,7 +377,7 @@ func (p *evaluation) complexity(r *Rule) (out []Violation) {
 		{"length in lines", r.Lines, lineCount}}
 	for _, change := range p.changes {
 		v, old := p.head.vertex[change.node], p.base.vertex[change.node]
-		if v == nil || !callables.Has(v.Kind) || v.Has(graph.FlagGenerated) || v.Has(graph.FlagTest) {
+		if v == nil || !v.Kind.Callable() || v.Has(graph.FlagGenerated) || v.Has(graph.FlagTest) {
 			continue
 		}
 		for _, m := range measures {

@@ -149,7 +149,7 @@ func goShapeOf(v *graph.Vertex, d declaration) (s goShape) {
 	for d.at(0) == "," && len(d) > 1 { // further names of the same declaration
 		d = d[2:]
 	}
-	if list, _ := d.group(); d.at(0) == "[" && (callables | typeKinds).Has(v.Kind) &&
+	if list, _ := d.group(); d.at(0) == "[" && (graph.CallableKinds | typeKinds).Has(v.Kind) &&
 		slices.ContainsFunc(list.items(false), declaration.namesParameter) {
 		typeParameters = list
 	}
@@ -169,7 +169,7 @@ func goShapeOf(v *graph.Vertex, d declaration) (s goShape) {
 		strings.ContainsAny(last[:1], "`\"") {
 		d = d[:len(d)-1] // a tag
 	}
-	if callables.Has(v.Kind) {
+	if v.Kind.Callable() {
 		if i := slices.Index(d, "("); i >= 0 {
 			d = slices.Insert(d, i, "func")
 		}
@@ -237,7 +237,7 @@ func compareDeclarations(v *graph.Vertex, before, after declaration) incompatibi
 	case slices.Equal(before, after):
 	case v.Lang == "go":
 		return compareGo(v, goShapeOf(v, before), goShapeOf(v, after))
-	case callables.Has(v.Kind):
+	case v.Kind.Callable():
 		return compareCallables(v, before, after)
 	case v.Kind == graph.TypeAlias:
 		return incompatibility{"its definition changed", true}
@@ -288,7 +288,7 @@ func addsVariadic(before, after string) bool {
 func compareGo(v *graph.Vertex, a, b goShape) incompatibility {
 	switch {
 	case v.Kind == graph.Variable && (a.typ == "" || b.typ == ""): // inferred
-	case a.typ != b.typ && callables.Has(v.Kind):
+	case a.typ != b.typ && v.Kind.Callable():
 		return incompatibility{"its signature changed", addsVariadic(a.typ, b.typ)}
 	case a.typ != b.typ:
 		return incompatibility{reason: "its type changed"}

@@ -25,7 +25,7 @@ type Symbol struct {
 
 // Callable reports whether s is a function, method or constructor.
 func (s Symbol) Callable() bool {
-	return s.Kind == graph.Function || s.Kind == graph.Method || s.Kind == graph.Constructor
+	return s.Kind.Callable()
 }
 
 // skipped matches tests, copies of other projects and build output.
