@@ -8,5 +8,16 @@ const (
 		1<<Constant
 )
 
+// Groups of edge types.
+const (
+	// UseEdges stand for an occurrence of the target's name in the source.
+	UseEdges EdgeSet = 1<<Calls | 1<<CallReference | 1<<References | 1<<Extends | 1<<Instantiates |
+		1<<UsesType | 1<<Embeds
+	// SubtypeEdges are declared in most languages, and inferred in Go.
+	SubtypeEdges EdgeSet = 1<<Implements | 1<<Overrides
+	// DependencyEdges are those along which a change of the target may affect the source.
+	DependencyEdges EdgeSet = UseEdges | SubtypeEdges | 1<<Imports | 1<<DependsOn
+)
+
 // Callable reports whether k is a function, a method or a constructor.
 func (k VertexKind) Callable() bool { return CallableKinds.Has(k) }

@@ -13,11 +13,6 @@ const (
 	MaxImpactDepth     = 20
 )
 
-// dependence are the edge types along which a change of the target may affect the source.
-var dependence = graph.NewEdgeSet(graph.Calls, graph.CallReference, graph.References, graph.Extends,
-	graph.Implements, graph.Overrides, graph.Instantiates, graph.UsesType, graph.Imports,
-	graph.Embeds, graph.DependsOn)
-
 // dispatch are the edge types along which a vertex is used through what it overrides.
 var dispatch = graph.NewEdgeSet(graph.Calls, graph.CallReference, graph.References)
 
@@ -103,7 +98,7 @@ func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) 
 			spec graph.ExpandSpec
 			as   reach
 		}{
-			{affected, graph.ExpandSpec{In: true, Types: dependence}, asAffected},
+			{affected, graph.ExpandSpec{In: true, Types: graph.DependencyEdges}, asAffected},
 			{through, graph.ExpandSpec{In: true, Types: dispatch}, asAffected},
 			{affected, graph.ExpandSpec{Out: true, Types: over, Sites: true}, asDispatch},
 			{through, graph.ExpandSpec{Out: true, Types: over, Sites: true}, asDispatch},
@@ -113,7 +108,7 @@ func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) 
 				return err
 			}
 		}
-		if err := w.cross(ctx, affected, dependence, depth); err != nil {
+		if err := w.cross(ctx, affected, graph.DependencyEdges, depth); err != nil {
 			return err
 		}
 		if err := w.cross(ctx, through, dispatch, depth); err != nil {

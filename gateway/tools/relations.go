@@ -90,7 +90,8 @@ func (r *result) relations(ctx context.Context, kind string, ref *queryv1.Symbol
 	return resp.GetSymbol(), list, nil
 }
 
-// testsAmong returns each symbol of a test file once.
+// testsAmong returns each symbol of a test file once. This is narrower than the test selection of
+// cgctl check, which also follows unresolved calls and code that runs on import, to any depth.
 func testsAmong(list []*queryv1.Relation) []*queryv1.Relation {
 	seen := map[string]bool{}
 	return slices.DeleteFunc(list, func(rel *queryv1.Relation) bool {

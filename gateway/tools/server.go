@@ -67,7 +67,7 @@ func newServer(b Backend, version string) *mcp.Server {
 	add(s, b, "relations", relations, "List all callers, callees, implementations, bases, "+
 		"references, members or tests of a symbol, with the lines where they occur.")
 	add(s, b, "impact", impact, "List what may break if a symbol changes, by distance, and the "+
-		"tests that reach it.")
+		"tests that reach it by resolved references; `cgctl check` selects more tests.")
 	add(s, b, "find_path", findPath, "Find a shortest chain of calls from one symbol to another.")
 	add(s, b, "cypher", cypher, "Run a read-only Cypher query, for counts, rankings and patterns. "+
 		"The overview tool gives the schema.")

@@ -16,7 +16,8 @@ type Affected struct {
 }
 
 // impact searches backwards from changed symbols. It errs towards too much, because a test that is
-// left out hides a failure.
+// left out hides a failure. Like the typed impact call it follows graph.DependencyEdges; see users
+// and loaded for when each applies. It adds unresolved calls and code that runs on import.
 type impact struct {
 	*Graph
 	seen     []uint8 // by node: the set of ways in which it was reached

@@ -107,12 +107,9 @@ var (
 	symbolKinds = graph.SymbolKinds
 	modules     = graph.NewKindSet(graph.Package, graph.Module)
 
-	callEdges = graph.NewEdgeSet(graph.Calls, graph.CallReference)
-	// useEdges stand for a name in the source.
-	useEdges = callEdges | graph.NewEdgeSet(graph.References, graph.Extends, graph.Instantiates,
-		graph.UsesType, graph.Embeds)
-	// subtypeEdges are declared in most languages, and inferred in Go.
-	subtypeEdges = graph.NewEdgeSet(graph.Implements, graph.Overrides)
+	callEdges    = graph.NewEdgeSet(graph.Calls, graph.CallReference)
+	useEdges     = graph.UseEdges
+	subtypeEdges = graph.SubtypeEdges
 )
 
 // uses reports whether an edge from v is a use of its target.

@@ -80,7 +80,7 @@ func (g *Graph) foreignLinks(ctx context.Context, nodes []node) ([]foreignLink, 
 			wanted = append(wanted, foreignLink{target: n, via: id})
 		}
 	}
-	return g.incoming(ctx, wanted, useEdges|subtypeEdges|graph.NewEdgeSet(graph.Imports))
+	return g.incoming(ctx, wanted, graph.DependencyEdges)
 }
 
 func (g *Graph) hasNeighbors() bool {
