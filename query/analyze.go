@@ -35,8 +35,7 @@ func (e *Env) Analyze(ctx context.Context, repo string,
 
 func (c *call) analyze(ctx context.Context, repo string,
 	run func(context.Context, *analysis.Session) error) error {
-	s := &analysis.Session{State: c.env.State(ctx), Reader: c.r, PublicNames: publicNames,
-		Reexports: c.reexportedIDs}
+	s := &analysis.Session{State: c.env.State(ctx), Reader: c.r, Linker: c.linker()}
 	defer s.Close()
 	if err := run(ctx, s); err != nil {
 		return withAnalysisRemedy(err)

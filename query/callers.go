@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -95,7 +96,7 @@ func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, 
 	}
 	all := []*read.Vertex{v}
 	for level := all; len(level) > 0; {
-		next, err := c.neighbours(ctx, level, graph.ExpandSpec{Out: true,
+		next, err := c.r.Neighbors(ctx, level, graph.ExpandSpec{Out: true,
 			Types: graph.NewEdgeSet(graph.Overrides)})
 		if err != nil {
 			return nil, err
@@ -104,24 +105,6 @@ func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, 
 		all = append(all, level...)
 	}
 	return all[1:], nil
-}
-
-// repositoryPrivate reports whether the language keeps other repositories from calling v.
-func repositoryPrivate(v *graph.Vertex) bool {
-	f := graph.FamilyOf(v.Lang)
-	return v.Kind == graph.Function && !v.Has(graph.FlagExported) &&
-		(f == graph.FamilyGo || f == graph.FamilyJavaScript)
-}
-
-// mayCall reports whether an unresolved call in caller can be a call of v.
-func mayCall(caller, v *graph.Vertex) bool {
-	if repositoryPrivate(v) && caller.Repo != v.Repo {
-		return false
-	}
-	// Code that is generated from Protobuf is called in every language.
-	shared := graph.FamilyOf(caller.Lang) & graph.FamilyOf(v.Lang)
-	return v.Lang == "protobuf" || shared&^graph.FamilyOther != 0 ||
-		v.Lang == "" || caller.Lang == "" || caller.Lang == v.Lang
 }
 
 // unresolvedCallers adds the gap for unresolved calls that are spelled like v and can reach it,
@@ -148,7 +131,7 @@ func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	var first []Relation
 	if err == nil {
 		hops = slices.DeleteFunc(hops, func(h hop) bool {
-			if mayCall(h.to.Props, v.Props) {
+			if link.MayCall(h.to.Props, v.Props) {
 				return false
 			}
 			n -= uint64(max(h.edge.Count, 1))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -64,7 +65,7 @@ func (e *Env) Neighbors(ctx context.Context, ref Ref, types []graph.EdgeType,
 // the names that other repositories import it by, are included.
 func (e *Env) Callers(ctx context.Context, ref Ref) (*Relations, error) {
 	return e.relations(ctx, ref, question{spec: callersSpec, gaps: (*call).unresolvedCallers,
-		indirect: true, local: repositoryPrivate})
+		indirect: true, local: link.Private})
 }
 
 func callersSpec(v *read.Vertex) graph.ExpandSpec {
@@ -233,26 +234,13 @@ func (c *call) unresolvedNamed(ctx context.Context, vs []*read.Vertex) (uint64, 
 		}
 	}
 	spec := graph.ExpandSpec{In: true, Types: graph.NewEdgeSet(graph.UnresolvedCall)}
-	return c.countCalls(ctx, open, spec)
+	return c.r.CountSites(ctx, open, spec)
 }
 
 // unresolvedCallees adds the gap for calls of v that nothing resolves.
 func (c *call) unresolvedCallees(ctx context.Context, v *read.Vertex) error {
 	spec := graph.ExpandSpec{Out: true, Types: graph.NewEdgeSet(graph.UnresolvedCall)}
-	n, err := c.countCalls(ctx, []*read.Vertex{v}, spec)
+	n, err := c.r.CountSites(ctx, []*read.Vertex{v}, spec)
 	c.gap(GapUnresolved, n, false, "%d calls in %s are not resolved", n, v.Props.Name)
 	return err
-}
-
-// countCalls adds up how often the edges occur in the source.
-func (c *call) countCalls(ctx context.Context, vs []*read.Vertex,
-	spec graph.ExpandSpec) (uint64, error) {
-	var n uint64
-	err := c.r.Expand(ctx, vs, spec, func(_ int, edges []graph.HalfEdge) error {
-		for i := range edges {
-			n += uint64(max(edges[i].Count, 1))
-		}
-		return nil
-	})
-	return n, err
 }

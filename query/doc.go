@@ -3,7 +3,7 @@
 //
 // Parts: query/parse turns text into the tree of query/ast, query/check judges it, query/plan binds
 // it to the schema and chooses the order of work, query/exec runs plans, query/read does the
-// reading, this package offers it all as methods of Env.
+// reading, query/link joins repositories, this package offers it all as methods of Env.
 //
 // Invariants:
 //

@@ -11,6 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/query/exec"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/search"
 	"github.com/codegraphdb/codegraph/query/value"
@@ -153,10 +154,7 @@ type call struct {
 	r      *read.Reader
 	gaps   []Gap
 	cancel context.CancelFunc // ends the deadline and closes the reader
-	flows  *flows             // made on first use
-	// public caches the public names of definitions; exportsCut is set if some were left out.
-	public     map[graph.VertexID]*aliasSet
-	exportsCut bool
+	links  *link.Linker       // see linker
 	// constant is set if the answer does not depend on the graph.
 	constant bool
 	// about is the symbol whose relations are asked for, if any.
@@ -243,7 +241,8 @@ func (c *call) end(repo string) *Trailer {
 			c.gap(GapShardUnavailable, uint64(len(shards)), true, "%s", strings.Join(shards, ", "))
 		}
 	}
-	t.Gaps, t.Complete = c.gaps, len(c.gaps) == 0
+	t.Gaps = append(c.linkGaps(), c.gaps...)
+	t.Complete = len(t.Gaps) == 0
 	return t
 }
 

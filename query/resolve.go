@@ -238,7 +238,7 @@ func (c *call) atPlace(ctx context.Context, file string, line uint32, absolute b
 func (c *call) innermost(ctx context.Context, file *read.Vertex,
 	line uint32) (*read.Vertex, error) {
 	best, seen := file, map[*read.Vertex]bool{file: true}
-	packages, err := c.neighbours(ctx, []*read.Vertex{file}, graph.ExpandSpec{In: true,
+	packages, err := c.r.Neighbors(ctx, []*read.Vertex{file}, graph.ExpandSpec{In: true,
 		Types: graph.NewEdgeSet(graph.Contains)})
 	if err != nil {
 		return nil, err
@@ -250,7 +250,7 @@ func (c *call) innermost(ctx context.Context, file *read.Vertex,
 		const levels = 8
 		level := roots
 		for depth := 0; depth < levels && len(level) > 0; depth++ {
-			next, err := c.neighbours(ctx, level, graph.ExpandSpec{Out: true,
+			next, err := c.r.Neighbors(ctx, level, graph.ExpandSpec{Out: true,
 				Types: graph.NewEdgeSet(graph.Contains)})
 			if err != nil {
 				return nil, err
@@ -296,24 +296,4 @@ func narrower(a, b, file *read.Vertex) bool {
 	}
 	return cmp.Or(cmp.Compare(whole(a), whole(b)), cmp.Compare(lines(a), lines(b)),
 		-cmp.Compare(a.Props.Span.Column, b.Props.Span.Column), byPlace(a, b)) < 0
-}
-
-// neighbours returns the distinct other ends of the edges of vs, fetched, in the order of edges.
-func (c *call) neighbours(ctx context.Context, vs []*read.Vertex,
-	spec graph.ExpandSpec) ([]*read.Vertex, error) {
-	var out []*read.Vertex
-	seen := map[*read.Vertex]bool{}
-	err := c.r.Expand(ctx, vs, spec, func(_ int, edges []graph.HalfEdge) error {
-		for i := range edges {
-			if v := c.r.Vertex(edges[i].Other); !seen[v] {
-				seen[v] = true
-				out = append(out, v)
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return out, c.r.Fetch(ctx, out, false)
 }

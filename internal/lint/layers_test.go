@@ -64,9 +64,10 @@ const layers = `
     < query/exec
 2 | graph graph/camel graph/moment graph/statistics query/ast query/parse query/check query/value
     query/draft query/plan query/read query/fragment query/exec graph/document vector
-    internal/shardsearch query/search query/analysis < query
+    internal/shardsearch query/search query/analysis query/link < query
 2 | graph graph/document internal/changeset internal/shardsearch query/read query/search
-    graph/camel < query/analysis
+    graph/camel query/link < query/analysis
+2 | graph query/read                      < query/link
 2 | graph query/value                     < query/querytest/tck
 2 |                                       < query/querytest/random
 2 | graph query/ast query/parse query/check query/value query/querytest/tck
@@ -221,6 +222,7 @@ const testLayers = `
 1 | txn shard/topology                    < shard
 2 | ingest/golang                         < ingest/scip
 2 | query query/querytest/memory          < ingest
+2 | query/querytest/memory                < query/link
 2 | query/querytest/random                < query/querytest/reference
 2 | query/querytest/random                < query/querytest/graded
 2 | query/querytest/memory query/querytest/reference query/value < query/draft

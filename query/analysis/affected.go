@@ -187,7 +187,7 @@ func (m *impact) indirect(r reached, v *graph.Vertex) {
 // reflection or for an interface of another repository.
 func (g *Graph) uncalled(n node) bool {
 	return g.vertex[n].Has(graph.FlagExported) && !g.hasEdge(n, graph.NewEdgeSet(graph.Overrides)) &&
-		!slices.ContainsFunc(g.in[n], func(l link) bool {
+		!slices.ContainsFunc(g.in[n], func(l edgeRef) bool {
 			return l.from != n && callEdges.Has(g.edge(l).typ) && !g.fileOf(g.vertex[l.from]).test
 		})
 }

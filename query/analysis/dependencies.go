@@ -31,7 +31,7 @@ type Dependency struct {
 type arc struct {
 	from, to int
 	weight   int
-	example  link
+	example  edgeRef
 }
 
 // condensed is the graph of packages, files or functions. Units are numbered in order of location.
@@ -92,7 +92,7 @@ func (c *condensed) addArcs(level Level) {
 				continue
 			}
 			a, ok := byEnds[ends]
-			if l := (link{n, int32(i)}); !ok || g.betterExample(l, a.example) {
+			if l := (edgeRef{n, int32(i)}); !ok || g.betterExample(l, a.example) {
 				a.from, a.to, a.example = ends[0], ends[1], l
 			}
 			if e.typ != graph.Imports {
@@ -112,7 +112,7 @@ func (c *condensed) addArcs(level Level) {
 }
 
 // betterExample prefers an edge with a site, and then the earliest.
-func (g *Graph) betterExample(l, than link) bool {
+func (g *Graph) betterExample(l, than edgeRef) bool {
 	a, b := g.edge(l), g.edge(than)
 	return len(a.sites) > 0 && (len(b.sites) == 0 ||
 		l.from == than.from && byPlace(g.place(l), g.place(than)) < 0)

@@ -50,8 +50,8 @@ type edge struct {
 	sites      []graph.Site
 }
 
-// link names an edge by its source and its position there.
-type link struct {
+// edgeRef names an edge by its source and its position there.
+type edgeRef struct {
 	from node
 	at   int32
 }
@@ -88,7 +88,7 @@ type Graph struct {
 
 	order    []node // defined nodes, by location
 	parent   []node // the enclosing symbol
-	in       [][]link
+	in       [][]edgeRef
 	files    map[string]*file
 	fileList []*file
 	lastText struct{ path, text string }
@@ -258,14 +258,14 @@ func (g *Graph) build() {
 			}
 		}
 	}
-	g.in = make([][]link, len(g.ids))
-	links := make([]link, total)
+	g.in = make([][]edgeRef, len(g.ids))
+	links := make([]edgeRef, total)
 	for n, d := range degree {
 		g.in[n], links = links[:0:d], links[d:]
 	}
 	for _, n := range g.order {
 		for i, e := range g.out[n] {
-			g.in[e.to] = append(g.in[e.to], link{n, int32(i)})
+			g.in[e.to] = append(g.in[e.to], edgeRef{n, int32(i)})
 		}
 	}
 }
@@ -303,7 +303,7 @@ func byLocation(a, b *graph.Vertex) int {
 	return strings.Compare(a.Key, b.Key)
 }
 
-func (g *Graph) edge(l link) *edge { return &g.out[l.from][l.at] }
+func (g *Graph) edge(l edgeRef) *edge { return &g.out[l.from][l.at] }
 
 func (g *Graph) symbol(n node) *Symbol {
 	return &Symbol{Vertex: *g.vertex[n], RepoName: g.rev.Name}
@@ -366,7 +366,7 @@ func siteOf(from *graph.Vertex, s graph.Site) graph.Place {
 }
 
 // place returns the first site of an edge, or else the position of its source.
-func (g *Graph) place(l link) graph.Place {
+func (g *Graph) place(l edgeRef) graph.Place {
 	if e := g.edge(l); len(e.sites) > 0 {
 		return siteOf(g.vertex[l.from], e.sites[0])
 	}
@@ -418,7 +418,7 @@ func (g *Graph) titles(ctx context.Context, nodes []node) (map[node]string, erro
 }
 
 // unresolved returns the unresolved calls of a name.
-func (g *Graph) unresolved(name string) []link {
+func (g *Graph) unresolved(name string) []edgeRef {
 	if n := g.find(graph.IDOf(graph.UnresolvedKey(name))); n != none {
 		return g.in[n]
 	}

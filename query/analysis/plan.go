@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -162,11 +163,9 @@ func (p *planner) findSubject(ctx context.Context) error {
 			}
 		}
 	}
-	ids, err := p.knownAs(ctx, s.nodes)
-	if err != nil {
+	if err := p.findAliases(ctx); err != nil {
 		return err
 	}
-	s.ids = slices.Concat(ids...)
 	for _, n := range s.nodes {
 		s.embedded = s.embedded || typeKinds.Has(v.Kind) && p.vertex[n].Kind == graph.Field
 	}
@@ -188,6 +187,27 @@ func (p *planner) findSubject(ctx context.Context) error {
 	names, err := p.titles(ctx, external)
 	for _, name := range slices.Sorted(maps.Values(names)) {
 		p.block("it implements %s, which is defined outside %s", name, p.rev.Name)
+	}
+	return err
+}
+
+// findAliases collects the ids under which any repository knows the subject.
+func (p *planner) findAliases(ctx context.Context) error {
+	s := p.subject
+	aliases, err := p.session.Linker.Aliases(ctx, p.definitions(s.nodes), link.Uncertain)
+	s.ids = map[graph.VertexID]link.Grade{}
+	for _, a := range aliases {
+		switch grade, seen := s.ids[a.ID]; {
+		case !p.defines(a.ID):
+			if !seen || a.Grade < grade {
+				s.ids[a.ID] = a.Grade
+			}
+		case slices.Contains(p.sharingName(p.node), p.find(a.ID)): // such as a type and its value
+			s.ids[a.ID] = link.Likely
+		}
+	}
+	for _, n := range s.nodes {
+		s.ids[p.ids[n]] = link.Likely
 	}
 	return err
 }
@@ -403,7 +423,7 @@ func (g *Graph) untracked(n node) bool {
 	}
 	_, open := g.memberSet(g.parent[n])
 	return open || strings.Contains(g.vertex[g.parent[n]].Signature, "[") ||
-		!slices.ContainsFunc(g.in[n], func(l link) bool { return g.edge(l).typ == graph.Overrides })
+		!slices.ContainsFunc(g.in[n], func(l edgeRef) bool { return g.edge(l).typ == graph.Overrides })
 }
 
 func (p *planner) step(repo string, sites []Site, format string, args ...any) {

@@ -176,7 +176,7 @@ func (p *evaluation) exception(r *Rule, v Violation) *Exception {
 type target struct {
 	name     string
 	external bool
-	example  link
+	example  edgeRef
 }
 
 // targets lists what a file depends on. In Go only imports count, since a value of any type can be
@@ -192,11 +192,11 @@ func (g *Graph) targets(ctx context.Context, f *file) ([]target, error) {
 			switch to := g.vertex[e.to]; {
 			case e.typ != graph.Imports && (f.lang == "go" || to == nil || !uses(g.vertex[n], e.typ)):
 			case to == nil:
-				out, external = append(out, target{"", true, link{n, int32(i)}}), append(external, e.to)
+				out, external = append(out, target{"", true, edgeRef{n, int32(i)}}), append(external, e.to)
 			case to.Kind == graph.Package:
-				out = append(out, target{g.fileOf(to).dir, false, link{n, int32(i)}})
+				out = append(out, target{g.fileOf(to).dir, false, edgeRef{n, int32(i)}})
 			case to.Path != f.path:
-				out = append(out, target{to.Path, false, link{n, int32(i)}})
+				out = append(out, target{to.Path, false, edgeRef{n, int32(i)}})
 			}
 		}
 	}
@@ -303,7 +303,7 @@ func (x Restriction) forbids(file string, external bool, target []string) bool {
 }
 
 // dependencySite returns the site of an edge. Imports have none, so it looks for their name.
-func (g *Graph) dependencySite(ctx context.Context, l link, name string) (graph.Place, error) {
+func (g *Graph) dependencySite(ctx context.Context, l edgeRef, name string) (graph.Place, error) {
 	place, e := g.place(l), g.edge(l)
 	if e.typ != graph.Imports {
 		return place, nil

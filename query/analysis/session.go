@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/shardsearch"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/search"
 )
@@ -30,10 +31,8 @@ type Session struct {
 	State
 	// Reader enforces the limits.
 	Reader *read.Reader
-	// PublicNames returns the symbols under which importers know a definition.
-	PublicNames func(graph.Symbol) []graph.Symbol
-	// Reexports returns, for each definition, the ids that importers give it through re-exports.
-	Reexports func(context.Context, []*graph.Vertex) ([][]graph.VertexID, error)
+	// Linker finds users in other repositories, through Reader.
+	Linker *link.Linker
 	// Unindexed describes source text or vectors that were needed and are not stored.
 	Unindexed []string
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/link"
 )
 
 // Site is a place to edit.
@@ -51,7 +52,7 @@ type subject struct {
 	*graph.Vertex
 	graph    *Graph // of the defining repository
 	nodes    []node
-	ids      []graph.VertexID // under which any repository knows these
+	ids      map[graph.VertexID]link.Grade // under which any repository knows these
 	member   bool
 	embedded bool   // a Go type that gives a field its name
 	external bool   // the repository uses an external symbol of the same name
@@ -88,10 +89,12 @@ const (
 	uncertain
 )
 
+const resolvedByHeuristic = "resolved only by a heuristic"
+
 func (f *finder) find(ctx context.Context) error {
 	s := f.subject
 	f.ours = map[node]bool{}
-	for _, id := range s.ids {
+	for id := range s.ids {
 		if n := f.table.find(id); n != none && (f.Graph == s.graph) == (f.vertex[n] != nil) {
 			f.ours[n] = true
 		}
@@ -146,6 +149,10 @@ func (f *finder) sitesOfEdges(file *file) {
 		}
 		for _, e := range f.out[n] {
 			for i := 0; f.ours[e.to] && useEdges.Has(e.typ) && i < len(e.sites); i++ {
+				if f.subject.ids[f.ids[e.to]] == link.Uncertain {
+					f.doubt(siteOf(f.vertex[n], e.sites[i]), resolvedByHeuristic)
+					continue
+				}
 				f.sites = append(f.sites, Site{f.rev.Name, siteOf(f.vertex[n], e.sites[i]),
 					f.shortName(n) + " " + verb(e.typ) + " it", "", roleUse, n})
 			}
@@ -233,10 +240,11 @@ func (x *fileScan) claimEdges() {
 		switch v := x.vertex[to]; {
 		case !useEdges.Has(typ) && typ != graph.Implements:
 		case x.ours[to]:
-			if c.weak = !sure && (!c.ours || c.weak); !c.ours || typ == graph.Calls {
+			likely := x.subject.ids[x.ids[to]] == link.Likely
+			if c.weak = (!sure || !likely) && (!c.ours || c.weak); !c.ours || typ == graph.Calls {
 				c.typ = typ
 			}
-			c.ours, x.used = true, true
+			c.ours, x.used = true, x.used || likely
 		case v == nil || v.Name == x.subject.Name:
 			c.other = c.other || sure || !x.subject.member
 		}
@@ -316,7 +324,7 @@ func (x *fileScan) classify(i int, t token) {
 	case c.definition:
 		site.Evidence, site.role = "definition", roleDefinition
 	case c.ours && c.weak:
-		v, site.Evidence = uncertain, "resolved only by a heuristic"
+		v, site.Evidence = uncertain, resolvedByHeuristic
 	case c.ours && family(x.file.lang) == "typescript" && !s.member && !x.bound && !x.selected(i) &&
 		s.Has(graph.FlagExported) && !strings.HasSuffix(s.Path, ".d.ts"):
 		v, site.Evidence = uncertain, "the import that binds this name was not found"

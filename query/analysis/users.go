@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -20,67 +21,66 @@ type Usage struct {
 
 // foreignLink is an edge from another repository.
 type foreignLink struct {
-	target node
-	via    graph.VertexID // the id under which the source knows the target
-	from   *Symbol
-	typ    graph.EdgeType
+	target    node
+	via       graph.VertexID // the id under which the source knows the target
+	from      *Symbol
+	typ       graph.EdgeType // of the stored edge
+	uncertain bool           // via probably means something else
 }
 
-// knownAs returns, for each node, the ids that other repositories may give it.
-func (g *Graph) knownAs(ctx context.Context, nodes []node) ([][]graph.VertexID, error) {
+func (g *Graph) definitions(nodes []node) []*graph.Vertex {
 	defs := make([]*graph.Vertex, len(nodes))
 	for i, n := range nodes {
 		defs[i] = g.vertex[n]
 	}
-	out, err := g.session.Reexports(ctx, defs)
-	for i := 0; err == nil && i < len(defs); i++ {
-		ids := g.session.conventionalIDs(defs[i])
-		for _, id := range out[i] {
-			if !slices.Contains(ids, id) {
-				ids = append(ids, id)
-			}
-		}
-		out[i] = ids
-	}
-	return out, err
+	return defs
 }
 
-// conventionalIDs returns the ids of a definition that do not depend on re-exports. Importers
-// cannot see its kind: a function that is passed as a value looks like a variable.
-func (s *Session) conventionalIDs(v *graph.Vertex) []graph.VertexID {
-	own := v.Symbol()
-	ids := []graph.VertexID{v.ID}
-	if !symbolKinds.Has(v.Kind) || len(own.Descriptors) == 0 {
-		return ids
-	}
-	for _, name := range append(s.PublicNames(own), own) {
-		last := &name.Descriptors[len(name.Descriptors)-1]
-		for _, kind := range []graph.DescriptorKind{graph.TermDesc, graph.MethodDesc, graph.TypeDesc} {
-			last.Kind = kind
-			if id := graph.IDOf(name.String()); !slices.Contains(ids, id) {
-				ids = append(ids, id)
-			}
-		}
-	}
-	return ids
-}
-
-// foreignLinks returns the edges from other repositories to nodes, in the session's snapshot.
+// foreignLinks returns the edges from other repositories to nodes, in the session's snapshot: those
+// that are stored, and the Linker's of every grade.
 func (g *Graph) foreignLinks(ctx context.Context, nodes []node) ([]foreignLink, error) {
 	if !g.hasNeighbors() {
 		return nil, nil
 	}
-	ids, err := g.knownAs(ctx, nodes)
+	const types = graph.DependencyEdges
+	wanted, position := make([]foreignLink, len(nodes)), map[node]int{}
+	for i, n := range nodes {
+		wanted[i], position[n] = foreignLink{target: n, via: g.ids[n]}, i
+	}
+	out, err := g.storedEdges(ctx, wanted, types)
 	if err != nil {
 		return nil, err
 	}
-	var wanted []foreignLink
-	for i, n := range nodes {
-		for _, id := range ids[i] {
-			wanted = append(wanted, foreignLink{target: n, via: id})
+	links, err := g.session.Linker.Incoming(ctx, g.definitions(nodes), types, link.Uncertain)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range links {
+		if !g.defines(l.Stored.Src.ID) {
+			out = append(out, foreignLink{g.find(l.Target.ID), l.Stored.Dst.ID,
+				symbolWithID(l.Stored.Src.ID), l.Stored.Type, l.Grade == link.Uncertain})
 		}
 	}
-	return g.incoming(ctx, wanted, graph.DependencyEdges)
+	if err := g.session.charge(len(links) * 2 * vertexBytes); err != nil {
+		return nil, err
+	}
+	rank := func(l foreignLink) int { // the first link of a source becomes its evidence
+		if l.certain() {
+			return position[l.target]
+		}
+		return len(nodes) + position[l.target]
+	}
+	slices.SortStableFunc(out, func(a, b foreignLink) int { return rank(a) - rank(b) })
+	return g.fetchUsers(ctx, out)
+}
+
+func (l foreignLink) certain() bool { return !l.uncertain && l.typ != graph.UnresolvedCall }
+
+func symbolWithID(id graph.VertexID) *Symbol { return &Symbol{Vertex: graph.Vertex{ID: id}} }
+
+func (g *Graph) defines(id graph.VertexID) bool {
+	n := g.find(id)
+	return n != none && g.vertex[n] != nil
 }
 
 func (g *Graph) hasNeighbors() bool {
@@ -91,39 +91,57 @@ func (g *Graph) hasNeighbors() bool {
 
 // incoming returns a copy of each link for every edge from another repository to its via.
 func (g *Graph) incoming(ctx context.Context, wanted []foreignLink, types graph.EdgeSet) (
+	[]foreignLink, error) {
+	links, err := g.storedEdges(ctx, wanted, types)
+	if err != nil {
+		return nil, err
+	}
+	return g.fetchUsers(ctx, links)
+}
+
+// storedEdges is incoming with only the ids of the sources.
+func (g *Graph) storedEdges(ctx context.Context, wanted []foreignLink, types graph.EdgeSet) (
 	out []foreignLink, err error) {
 	r := g.session.Reader
-	var targets, sources []*read.Vertex
+	var targets []*read.Vertex
 	for _, w := range wanted {
 		targets = append(targets, r.Vertex(w.via))
 	}
 	err = r.Expand(ctx, targets, graph.ExpandSpec{In: true, Types: types},
 		func(i int, edges []graph.HalfEdge) error {
-			before := len(out)
+			before, l := len(out), wanted[i]
 			for j := range edges {
-				if n := g.find(edges[j].Other); n == none || g.vertex[n] == nil {
-					out = append(out, foreignLink{wanted[i].target, wanted[i].via, nil, edges[j].Type})
-					sources = append(sources, r.Vertex(edges[j].Other))
+				if !g.defines(edges[j].Other) {
+					l.from, l.typ = symbolWithID(edges[j].Other), edges[j].Type
+					out = append(out, l)
 				}
 			}
 			return g.session.charge((len(out) - before) * 2 * vertexBytes)
 		})
-	if err == nil {
-		err = r.Fetch(ctx, sources, false)
+	return out, err
+}
+
+// fetchUsers reads the sources of links, keeps those of other repositories, and sorts by them.
+func (g *Graph) fetchUsers(ctx context.Context, links []foreignLink) ([]foreignLink, error) {
+	r := g.session.Reader
+	sources := make([]*read.Vertex, len(links))
+	for i, l := range links {
+		sources[i] = r.Vertex(l.from.ID)
 	}
+	err := r.Fetch(ctx, sources, false)
 	for i := 0; err == nil && i < len(sources); i++ {
 		if _, err = sources[i].Read(false); err == nil {
-			out[i].from = r.Symbol(sources[i])
+			links[i].from = r.Symbol(sources[i])
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	out = slices.DeleteFunc(out, func(l foreignLink) bool {
+	links = slices.DeleteFunc(links, func(l foreignLink) bool {
 		return l.from.Repo == g.rev.Repo || l.from.Path == ""
 	})
-	slices.SortStableFunc(out, func(a, b foreignLink) int { return bySymbol(a.from, b.from) })
-	return out, g.session.complete()
+	slices.SortStableFunc(links, func(a, b foreignLink) int { return bySymbol(a.from, b.from) })
+	return links, g.session.complete()
 }
 
 func bySymbol(a, b *Symbol) int {
@@ -184,8 +202,7 @@ func (g *Graph) usages(ctx context.Context, links []foreignLink) (out []Usage, e
 			}
 		}
 		for _, p := range places {
-			out = append(out, Usage{l.from, p, l.typ != graph.UnresolvedCall,
-				verb(l.typ) + " " + g.shortName(l.target)})
+			out = append(out, Usage{l.from, p, l.certain(), verb(l.typ) + " " + g.shortName(l.target)})
 		}
 		return nil
 	})

@@ -6,6 +6,7 @@
 //	reader.go, budget.go    the reader of one question, its bounds
 //	vertex.go, edge.go      vertices and edges as a running query holds them
 //	page.go                 those that it holds only while a scan passes them
+//	neighbors.go            the ends and the counts of edges
 //	path.go                 a search from both ends
 //	result.go               vertices, edges and paths in an answer
 //

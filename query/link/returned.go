@@ -1,4 +1,4 @@
-package query
+package link
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 // links such a call to K.Pay if its caller also uses something of the library that returns a K.
 // Nothing is stored, so no dependant is out of date when the library changes.
 
-// Bounds on that search. The calls stay in the gap for unresolved calls, linked or not.
+// Limits of that search. The calls stay in the gap for unresolved calls, linked or not.
 const (
 	maxFlowCallers = 1024 // examined for one method
 	maxFlowUses    = 2048 // of one type
@@ -28,98 +28,98 @@ var (
 		graph.Instantiates, graph.UsesType, graph.UnresolvedCall)
 )
 
-// flows caches, for one question, what callers use and where values of a type come from.
+// flows caches, for one request, what callers use and where values of a type come from.
 type flows struct {
-	*call
+	*Linker
 	uses    map[*read.Vertex]map[graph.VertexID]bool
 	sources map[*read.Vertex][]*graph.Vertex
 	edges   int // read so far
 }
 
 // callsOnReturned returns the unresolved calls in other repositories that are probably calls of the
-// methods among vs.
-func (c *call) callsOnReturned(ctx context.Context, vs []*read.Vertex) ([]hop, error) {
-	if len(c.env.Snapshot.Revisions) < 2 {
+// methods among defs.
+func (l *Linker) callsOnReturned(ctx context.Context, defs []*graph.Vertex) ([]Link, error) {
+	if !l.severalRepositories() {
 		return nil, nil
 	}
-	if c.flows == nil {
-		c.flows = &flows{call: c, uses: map[*read.Vertex]map[graph.VertexID]bool{},
+	if l.flows == nil {
+		l.flows = &flows{Linker: l, uses: map[*read.Vertex]map[graph.VertexID]bool{},
 			sources: map[*read.Vertex][]*graph.Vertex{}}
 	}
 	var methods []*graph.Vertex
 	var names []*read.Vertex
-	for _, v := range vs {
-		if p := v.Props; p != nil && p.Kind == graph.Method && p.Path != "" {
+	for _, p := range defs {
+		if p.Kind == graph.Method && p.Path != "" {
 			methods = append(methods, p)
-			names = append(names, c.r.Vertex(graph.IDOf(graph.UnresolvedKey(p.Name))))
+			names = append(names, l.r.Vertex(graph.IDOf(graph.UnresolvedKey(p.Name))))
 		}
 	}
-	if err := c.r.Fetch(ctx, names, false); err != nil {
+	if err := l.r.Fetch(ctx, names, false); err != nil {
 		return nil, err
 	}
-	var out []hop
+	var out []Link
 	for i, m := range methods {
-		if c.flows.edges > maxFlowEdges {
+		if l.flows.edges > maxFlowEdges {
 			break
 		}
 		if p := names[i].Props; p != nil && p.Kind != graph.UnresolvedRef {
 			continue
 		}
-		hops, err := c.flows.callers(ctx, m, names[i])
+		links, err := l.flows.callers(ctx, m, names[i])
 		if err != nil {
 			return out, err
 		}
-		out = append(out, hops...)
+		out = append(out, links...)
 	}
 	return out, nil
 }
 
 // callers returns the calls of an unresolved name that are made on the type of method m.
-func (f *flows) callers(ctx context.Context, m *graph.Vertex, name *read.Vertex) ([]hop, error) {
-	hops, err := f.incoming(ctx, name, graph.NewEdgeSet(graph.UnresolvedCall), maxFlowCallers)
+func (f *flows) callers(ctx context.Context, m *graph.Vertex, name *read.Vertex) ([]Link, error) {
+	links, err := f.incoming(ctx, name, graph.NewEdgeSet(graph.UnresolvedCall), maxFlowCallers)
 	if err != nil {
 		return nil, err
 	}
-	hops = slices.DeleteFunc(hops, func(h hop) bool {
-		return h.to.Props.Repo == m.Repo || !mayCall(h.to.Props, m)
+	links = slices.DeleteFunc(links, func(in Link) bool {
+		return in.Stored.Src.Props.Repo == m.Repo || !MayCall(in.Stored.Src.Props, m)
 	})
-	if len(hops) == 0 {
+	if len(links) == 0 {
 		return nil, nil
 	}
-	if err := f.readUses(ctx, reached(hops)); err != nil {
+	if err := f.readUses(ctx, sourceVertices(links)); err != nil {
 		return nil, err
 	}
-	var out []hop
-	for _, h := range hops {
-		ok, err := f.reaches(ctx, h.to, m, maxFlowChain, map[graph.VertexID]bool{})
+	var out []Link
+	for _, in := range links {
+		ok, err := f.reaches(ctx, in.Stored.Src, m, maxFlowChain, map[graph.VertexID]bool{})
 		if err != nil {
 			return nil, err
 		}
 		if ok {
-			h.stored, h.from = h.incoming(), f.r.Vertex(m.ID)
-			h.edge.Type, h.edge.Resolution = graph.Calls, graph.Heuristic
-			out = append(out, h)
+			in.Target, in.Edge.Type, in.Edge.Resolution = f.r.Vertex(m.ID), graph.Calls, graph.Heuristic
+			out = append(out, in)
 		}
 	}
 	return out, nil
 }
 
 // incoming returns the first edges into v, with their sources fetched.
-func (f *flows) incoming(ctx context.Context, v *read.Vertex, types graph.EdgeSet, most int) ([]hop,
-	error) {
-	var hops []hop
+func (f *flows) incoming(ctx context.Context, v *read.Vertex, types graph.EdgeSet, limit int) (
+	[]Link, error) {
+	var links []Link
 	spec := graph.ExpandSpec{In: true, Types: types}
 	err := f.r.Expand(ctx, []*read.Vertex{v}, spec, func(_ int, edges []graph.HalfEdge) error {
 		f.edges += len(edges)
-		for _, e := range edges[:min(len(edges), most)] {
-			hops = append(hops, hop{from: v, to: f.r.Vertex(e.Other), edge: e, depth: 1})
+		for _, e := range edges[:min(len(edges), limit)] {
+			links = append(links, Link{Target: v, Edge: e,
+				Stored: read.EdgeID{Src: f.r.Vertex(e.Other), Type: e.Type, Dst: v}})
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return hops, f.r.Fetch(ctx, reached(hops), false)
+	return links, f.r.Fetch(ctx, sourceVertices(links), false)
 }
 
 // readUses records what callers use: directly, and through the variables and fields they read.
@@ -160,7 +160,7 @@ func (f *flows) reaches(ctx context.Context, caller *read.Vertex, member *graph.
 	}
 	uses := f.uses[caller]
 	for _, s := range sources {
-		if uses[s.ID] || slices.ContainsFunc(f.publicIDs(s.ID), func(id graph.VertexID) bool {
+		if uses[s.ID] || slices.ContainsFunc(f.candidateIDs(s.ID), func(id graph.VertexID) bool {
 			return uses[id]
 		}) {
 			return true, nil
@@ -192,27 +192,27 @@ func (f *flows) sourcesOf(ctx context.Context, member *read.Vertex) ([]*graph.Ve
 	mentions := graph.NewEdgeSet(graph.UsesType, graph.Instantiates, graph.References, graph.Calls,
 		graph.Extends, graph.Embeds)
 	for i, owners := 0, len(types); i < len(types) && f.edges <= maxFlowEdges; i++ {
-		t := types[i].to.Props
-		if t == nil || !typeKinds.Has(t.Kind) {
+		t := types[i].Stored.Src.Props
+		if t == nil || !graph.TypeKinds.Has(t.Kind) {
 			continue
 		}
 		out = append(out, t)
-		users, err := f.incoming(ctx, types[i].to, mentions, maxFlowUses)
+		users, err := f.incoming(ctx, types[i].Stored.Src, mentions, maxFlowUses)
 		if err != nil {
 			return nil, err
 		}
-		for _, h := range users {
-			if e := h.edge.Type; e == graph.Extends || e == graph.Embeds {
+		for _, in := range users {
+			if e := in.Edge.Type; e == graph.Extends || e == graph.Embeds {
 				if i < owners {
-					types = append(types, h)
+					types = append(types, in)
 				}
-			} else if yields(h.to.Props, t.Name, e) {
-				out = append(out, h.to.Props)
+			} else if yields(in.Stored.Src.Props, t.Name, e) {
+				out = append(out, in.Stored.Src.Props)
 			}
 		}
 	}
 	f.sources[member] = out
-	return out, f.findPublicNames(ctx, out)
+	return out, f.findNames(ctx, out)
 }
 
 // yields reports whether v, which has an edge to a type, gives its users a value of that type.
@@ -257,4 +257,12 @@ func resultOf(v *graph.Vertex) string {
 		}
 	}
 	return ""
+}
+
+func sourceVertices(links []Link) []*read.Vertex {
+	out := make([]*read.Vertex, len(links))
+	for i := range links {
+		out[i] = links[i].Stored.Src
+	}
+	return out
 }

@@ -1,4 +1,4 @@
-package query
+package link
 
 import (
 	"context"
@@ -12,8 +12,8 @@ import (
 // steps, so a library, a facade and an application link in any order of ingest.
 
 const (
-	// maxExportNames is the most names that are followed for one definition or reference.
-	maxExportNames = 4096
+	// MaxNames is the maximum number of names that are followed for one definition or reference.
+	MaxNames = 4096
 	// maxNesting is how often a chain may make its name longer by passing the name of a whole module.
 	// Modules that export each other would otherwise give endless names.
 	maxNesting = 3
@@ -26,7 +26,7 @@ type exportStep struct {
 }
 
 // exportSteps returns the steps of one direction that start at names, by the key of the name.
-func (c *call) exportSteps(ctx context.Context, names []graph.ExportName,
+func (l *Linker) exportSteps(ctx context.Context, names []graph.ExportName,
 	direction graph.EdgeType) (map[string][]exportStep, error) {
 	steps := map[string][]exportStep{}
 	var keys []string
@@ -35,21 +35,21 @@ func (c *call) exportSteps(ctx context.Context, names []graph.ExportName,
 		key := n.Key()
 		if _, seen := steps[key]; !seen {
 			steps[key] = nil
-			keys, from = append(keys, key), append(from, c.r.Vertex(graph.IDOf(key)))
+			keys, from = append(keys, key), append(from, l.r.Vertex(graph.IDOf(key)))
 		}
 	}
 	var sources []string
 	var wildcards []bool
 	spec := graph.ExpandSpec{Out: true, Types: graph.NewEdgeSet(direction)}
-	err := c.r.Expand(ctx, from, spec, func(i int, edges []graph.HalfEdge) error {
+	err := l.r.Expand(ctx, from, spec, func(i int, edges []graph.HalfEdge) error {
 		for _, e := range edges {
-			to, sources = append(to, c.r.Vertex(e.Other)), append(sources, keys[i])
+			to, sources = append(to, l.r.Vertex(e.Other)), append(sources, keys[i])
 			wildcards = append(wildcards, e.Resolution != graph.Exact)
 		}
-		return c.r.Charge(int64(len(edges)) * hopBytes)
+		return l.r.Charge(int64(len(edges)) * edgeBytes)
 	})
 	if err == nil {
-		err = c.r.Fetch(ctx, to, false)
+		err = l.r.Fetch(ctx, to, false)
 	}
 	if err != nil {
 		return nil, err
@@ -120,18 +120,14 @@ func (ch exportChain) next(steps map[string][]exportStep) (out []exportChain) {
 }
 
 // unseen drops the chains whose names their searches have, and those beyond the limit.
-func (c *call) unseen(chains []exportChain) []exportChain {
+func (l *Linker) unseen(chains []exportChain) []exportChain {
 	return slices.DeleteFunc(chains, func(ch exportChain) bool {
 		key := ch.name.Key()
 		if certain, seen := ch.search.seen[key]; certain || seen && ch.assumed > 0 {
 			return true
 		}
-		if len(ch.search.seen) >= maxExportNames {
-			if !c.exportsCut {
-				c.gap(GapLimit, 1, false, "a symbol is re-exported under more than %d names",
-					maxExportNames)
-			}
-			c.exportsCut = true
+		if len(ch.search.seen) >= MaxNames {
+			l.truncated = true
 			return true
 		}
 		ch.search.seen[key] = ch.assumed == 0
@@ -140,15 +136,15 @@ func (c *call) unseen(chains []exportChain) []exportChain {
 }
 
 // followExports adds to the searches of the chains all names that re-exports give them.
-func (c *call) followExports(ctx context.Context, level []exportChain) error {
-	for level = c.unseen(level); len(level) > 0; level = c.unseen(level) {
+func (l *Linker) followExports(ctx context.Context, level []exportChain) error {
+	for level = l.unseen(level); len(level) > 0; level = l.unseen(level) {
 		var assumed []graph.ExportName
 		for _, ch := range level {
 			if ch.assumed > 0 {
 				assumed = append(assumed, ch.name.Prefix(ch.assumed))
 			}
 		}
-		explicit, err := c.exportSteps(ctx, assumed, graph.ExportOf)
+		explicit, err := l.exportSteps(ctx, assumed, graph.ExportOf)
 		if err != nil {
 			return err
 		}
@@ -156,7 +152,7 @@ func (c *call) followExports(ctx context.Context, level []exportChain) error {
 			return ch.assumed > 0 && slices.ContainsFunc(explicit[ch.name.Prefix(ch.assumed).Key()],
 				func(s exportStep) bool { return !s.wildcard })
 		})
-		steps, err := c.exportSteps(ctx, prefixes(level), graph.ExportedAs)
+		steps, err := l.exportSteps(ctx, prefixes(level), graph.ExportedAs)
 		if err != nil {
 			return err
 		}
@@ -174,7 +170,7 @@ func (c *call) followExports(ctx context.Context, level []exportChain) error {
 
 // exportOrigins returns the names that an imported name may stand for, itself included, and whether
 // a re-export was found for it. It may return too many: followExports decides.
-func (c *call) exportOrigins(ctx context.Context, name graph.ExportName, members int) (
+func (l *Linker) exportOrigins(ctx context.Context, name graph.ExportName, members int) (
 	names []graph.ExportName, recorded bool, err error) {
 	search := &exportSearch{members: members, seen: map[string]bool{}}
 	level := []exportChain{{name: name, search: search}}
@@ -182,8 +178,8 @@ func (c *call) exportOrigins(ctx context.Context, name graph.ExportName, members
 		for _, ch := range level {
 			level = append(level, ch.scriptSources()...)
 		}
-		level = c.unseen(level)
-		steps, err := c.exportSteps(ctx, prefixes(level), graph.ExportOf)
+		level = l.unseen(level)
+		steps, err := l.exportSteps(ctx, prefixes(level), graph.ExportOf)
 		if err != nil {
 			return nil, false, err
 		}

@@ -1,4 +1,4 @@
-package query
+package link
 
 import (
 	"path"
@@ -30,16 +30,21 @@ func conventionalNames(s graph.Symbol, search *exportSearch) []exportChain {
 	return out
 }
 
-// publicNames returns the symbols that importers give a definition by convention, without following
-// re-exports.
-func publicNames(s graph.Symbol) (out []graph.Symbol) {
-	if name, ok := unpackaged(s); ok {
-		return []graph.Symbol{name}
+// guessedIDs returns the ids that importers could give a definition by convention, whatever the
+// re-exports say, and those of its own name with each kind.
+func guessedIDs(def *graph.Vertex) []graph.VertexID {
+	own := def.Symbol()
+	if !graph.SymbolKinds.Has(def.Kind) || len(own.Descriptors) == 0 {
+		return nil
 	}
-	for _, ch := range conventionalNames(s, &exportSearch{}) {
-		out = append(out, importedSymbols(ch.name)...)
+	var symbols []graph.Symbol
+	if s, ok := unpackaged(own); ok {
+		symbols = append(symbols, s)
 	}
-	return out
+	for _, ch := range conventionalNames(own, &exportSearch{}) {
+		symbols = append(symbols, importedSymbols(ch.name)...)
+	}
+	return importedIDs(append(symbols, own))
 }
 
 // inModule returns the chain of an npm name with another module and other members.
