@@ -2,10 +2,10 @@ package query
 
 import (
 	"context"
-	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/read"
+	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // Depths of FindPath.
@@ -46,39 +46,39 @@ func (e *Env) FindPath(ctx context.Context, req PathRequest) (*Path, *Trailer, e
 		return nil, nil, err
 	}
 	search := read.PathSearch{From: from, To: to, Out: true, Types: types, Max: depth}
-	steps, found, err := c.r.ShortestPath(ctx, search)
+	found, err := c.shortestRoute(ctx, &search)
 	if err = c.cut(ctx, err); err != nil {
 		return nil, nil, err
 	}
 	var path *Path
-	if found {
-		if path, err = c.path(ctx, from, steps); err != nil {
-			return nil, nil, err
-		}
-	} else if len(c.gaps) == 0 {
-		path, err = c.linkedPath(ctx, search)
+	if found != nil {
+		path, err = c.path(ctx, from, found)
+	} else {
+		err = c.cut(ctx, c.unresolvedCallees(ctx, from))
 	}
-	if err == nil && path == nil {
-		err = c.unresolvedCallees(ctx, from)
-	}
-	if err = c.cut(ctx, err); err != nil {
+	if err != nil {
 		return nil, nil, err
 	}
 	return path, c.end(""), nil
 }
 
 // path fetches what a path shows.
-func (c *call) path(ctx context.Context, from *read.Vertex, steps []read.EdgeID) (*Path, error) {
+func (c *call) path(ctx context.Context, from *read.Vertex, r *route) (*Path, error) {
 	vs := []*read.Vertex{from}
-	for _, s := range steps {
+	for _, s := range r.steps {
 		vs = append(vs, s.Dst)
 	}
 	if err := c.r.Fetch(ctx, vs, false); err != nil {
 		return nil, err
 	}
-	edges, err := c.r.Edges(ctx, steps)
+	edges, err := c.r.Edges(ctx, r.steps)
 	if err != nil {
 		return nil, err
+	}
+	for i, s := range r.steps {
+		if half := r.links[s]; half != nil {
+			edges[i] = read.MakeEdge(s.Src.Props, half)
+		}
 	}
 	p := &Path{Edges: edges}
 	for _, v := range vs {
@@ -87,44 +87,27 @@ func (c *call) path(ctx context.Context, from *read.Vertex, steps []read.EdgeID)
 	return p, nil
 }
 
-// linkedPath searches for a path between two repositories that needs links across repositories. It
-// walks back from the target, where the links are found.
-func (c *call) linkedPath(ctx context.Context, s read.PathSearch) (*Path, error) {
-	if err := c.r.Fetch(ctx, []*read.Vertex{s.From, s.To}, false); err != nil {
+// pathValue returns a route as a value of a query.
+func (c *call) pathValue(ctx context.Context, s *read.PathSearch, r *route) (*value.Path, error) {
+	var ids []read.EdgeID
+	for _, step := range r.steps {
+		if r.links[step] == nil {
+			ids = append(ids, step)
+		}
+	}
+	stored, err := c.r.EdgesOf(ctx, ids, s)
+	if err != nil {
 		return nil, err
 	}
-	if s.From.Props.Repo == s.To.Props.Repo || s.To.Props.Path == "" {
-		return nil, nil
-	}
-	w := &impactWalk{call: c, state: map[*read.Vertex]reach{s.To: asAffected},
-		next: []*read.Vertex{s.To}}
-	next := map[*read.Vertex]hop{}
-	for depth := 1; depth <= s.Max && len(w.next) > 0 && w.state[s.From] == 0; depth++ {
-		level := w.next
-		w.next, w.hops = nil, nil
-		err := w.step(ctx, level, graph.ExpandSpec{In: true, Types: s.Types}, asAffected, depth)
-		if err == nil {
-			err = w.cross(ctx, level, s.Types, depth)
+	p := &value.Path{Vertices: []*value.Vertex{&s.From.Vertex}}
+	for _, step := range r.steps {
+		var e *read.EdgeHandle
+		if half := r.links[step]; half != nil {
+			e = read.HoldLink(step.Src, step.Dst, half)
+		} else {
+			e, stored = stored[0], stored[1:]
 		}
-		if err != nil {
-			return nil, err
-		}
-		for _, h := range w.hops {
-			next[h.to] = h
-		}
+		p.Vertices, p.Edges = append(p.Vertices, &step.Dst.Vertex), append(p.Edges, &e.Edge)
 	}
-	var hops []hop
-	for h, ok := next[s.From]; ok; h, ok = next[h.from] {
-		hops = append(hops, h)
-	}
-	relations, err := c.relate(ctx, hops)
-	if err != nil || len(relations) == 0 {
-		return nil, err
-	}
-	p := &Path{}
-	for _, r := range slices.Backward(relations) {
-		p.Symbols, p.Edges = append(p.Symbols, r.Symbol), append(p.Edges, r.Edge)
-	}
-	p.Symbols = append(p.Symbols, c.r.Symbol(s.To))
 	return p, nil
 }

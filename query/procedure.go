@@ -287,9 +287,14 @@ func callPath(c *call, p *ProcedureCall) error {
 			return err
 		}
 	}
-	path, err := c.r.PathBetween(p.Ctx, &read.PathSearch{From: ends[0], To: ends[1], Out: true,
-		Types: graph.NewEdgeSet(graph.Calls), Max: depth})
-	if err != nil || path == nil {
+	search := &read.PathSearch{From: ends[0], To: ends[1], Out: true,
+		Types: graph.NewEdgeSet(graph.Calls), Max: depth}
+	found, err := c.shortestRoute(p.Ctx, search)
+	if err != nil || found == nil {
+		return err
+	}
+	path, err := c.pathValue(p.Ctx, search, found)
+	if err != nil {
 		return err
 	}
 	return p.Yield(path)

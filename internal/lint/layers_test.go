@@ -223,6 +223,7 @@ const testLayers = `
 2 | ingest/golang                         < ingest/scip
 2 | query query/querytest/memory          < ingest
 2 | query/querytest/memory                < query/link
+2 | query/querytest/memory                < query
 2 | query/querytest/random                < query/querytest/reference
 2 | query/querytest/random                < query/querytest/graded
 2 | query/querytest/memory query/querytest/reference query/value < query/draft

@@ -55,7 +55,7 @@ func (s *setStep) hold(b batch) error {
 		for _, v := range b.of(slot) {
 			if h, ok := read.VertexOf(v); ok && !h.Deleted {
 				vertices = append(vertices, h.ID)
-			} else if e, ok := read.EdgeOf(v); ok && !e.Deleted {
+			} else if e, ok := read.EdgeOf(v); ok && !e.Deleted && e.CheckStored() == nil {
 				edges = append(edges, e.Identity())
 			}
 		}
@@ -163,6 +163,9 @@ func (x *run) change(of any, c *draft.Change, labels bool) error {
 	if !ok || labels {
 		return value.Errorf(value.TypeError, value.InvalidArgumentType, what, value.KindOf(of))
 	}
+	if err := e.CheckStored(); err != nil {
+		return err
+	}
 	if _, gone := e.Given(); gone {
 		return deletedBefore()
 	}
@@ -213,6 +216,9 @@ func (s *deleteStep) add(v any) error {
 		}
 	case *value.Edge:
 		e, _ := read.EdgeOf(v)
+		if err := e.CheckStored(); err != nil {
+			return err
+		}
 		if _, gone := e.Given(); s.first(e.Identity()) && !gone {
 			s.edges = append(s.edges, e.Identity())
 		}

@@ -34,6 +34,7 @@ type EdgeHandle struct {
 	provenance graph.Provenance
 	confidence uint8
 	filled     bool // sites were read, and with them the evidence
+	link       bool // see HoldLink
 }
 
 func (e *EdgeHandle) id() EdgeID { return EdgeID{e.Src, e.kind, e.Dst} }
@@ -62,6 +63,22 @@ func HoldEdge(from, to *Vertex, h *graph.HalfEdge) *EdgeHandle {
 	e.Edge = value.Edge{ID: h.ID, Type: h.Named(), From: &e.Src.Vertex, To: &e.Dst.Vertex,
 		Properties: h.Properties, Content: e}
 	return e
+}
+
+// HoldLink returns the handle of an edge that is not stored. The outgoing half h has its sites.
+func HoldLink(src, dst *Vertex, h *graph.HalfEdge) *EdgeHandle {
+	e := HoldEdge(src, dst, h)
+	e.half, e.filled, e.link = h, true, true
+	return e
+}
+
+// CheckStored returns an error for a link, which a statement can neither change nor delete.
+func (e *EdgeHandle) CheckStored() error {
+	if !e.link {
+		return nil
+	}
+	return graph.Errorf(opRun, graph.KindInvalid,
+		"a link across repositories is not a stored edge, and cannot be changed or deleted")
 }
 
 // Half returns the edge as its source has it, without places: what HoldEdge takes.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // PathSearch asks for a shortest path between two vertices. Out follows edges from source to
@@ -139,23 +138,4 @@ func (r *Reader) EdgesOf(ctx context.Context, ids []EdgeID, q *PathSearch) ([]*E
 		}
 	}
 	return out, nil
-}
-
-// PathBetween returns a shortest path as a value of a query, nil if there is none.
-func (r *Reader) PathBetween(ctx context.Context, q *PathSearch) (*value.Path, error) {
-	ids, found, err := r.ShortestPath(ctx, *q)
-	if err != nil || !found {
-		return nil, err
-	}
-	edges, err := r.EdgesOf(ctx, ids, q)
-	if err != nil {
-		return nil, err
-	}
-	p := &value.Path{Vertices: []*value.Vertex{&q.From.Vertex}}
-	at := q.From
-	for _, e := range edges {
-		at = e.id().other(at)
-		p.Vertices, p.Edges = append(p.Vertices, &at.Vertex), append(p.Edges, &e.Edge)
-	}
-	return p, nil
 }
