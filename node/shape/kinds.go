@@ -70,7 +70,7 @@ func (s *Source) passKinds(ctx context.Context, v *topology.View, spec *graph.Sc
 		}
 		vs = slices.DeleteFunc(vs, func(x graph.Vertex) bool {
 			return x.Kind == graph.KindNone || spec.Repo != 0 && x.Repo != spec.Repo ||
-				spec.Index == graph.IndexExternal && graph.IsExportKey(x.Key)
+				spec.Index.Derived() && !spec.Finds(&x)
 		})
 		if len(vs) == 0 {
 			continue

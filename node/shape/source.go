@@ -284,8 +284,8 @@ func (s *Source) pass(ctx context.Context, spec *graph.ScanSpec, list []topology
 			return err
 		}
 		vs = slices.DeleteFunc(vs, func(x graph.Vertex) bool {
-			return spec.Repo != 0 && x.Repo != spec.Repo || graph.IsExportKey(x.Key) ||
-				(spec.Index == graph.IndexName || spec.Index == graph.IndexExternal) && x.Name != spec.Value
+			return spec.Repo != 0 && x.Repo != spec.Repo || spec.Index.Derived() && !spec.Finds(&x) ||
+				spec.Index == graph.IndexName && x.Name != spec.Value
 		})
 		if spec.Limit > 0 {
 			vs = vs[:min(len(vs), left)]
