@@ -22,7 +22,8 @@ cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcon
 	github.com/hashicorp/{memberlist,go-sockaddr,go-msgpack,go-metrics} github.com/grpc-ecosystem
 	go.opentelemetry.io gopkg.in go.yaml.in net/{http,rpc} encoding/{gob,xml,asn1} crypto/x509
 	runtime/pprof internal/profile google.golang.org/protobuf/{internal/filedesc,reflect/protodesc,types}
-	github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin,query/analysis,cluster/placement}
+	github.com/codegraphdb/codegraph/{gateway,cmd,api/codegraph/admin,cluster/placement}
+	github.com/codegraphdb/codegraph/query/{analysis,link}
 	github.com/codegraphdb/codegraph/node/{backups,recovery,rebalance,jobs,operators,settings})
 gcflags=()
 for module in "${cold[@]}"; do gcflags+=("-gcflags=$module/...=-l"); done

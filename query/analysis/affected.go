@@ -94,19 +94,12 @@ func (m *impact) seedData(p string) {
 	for dir, found := p, false; dir != "." && dir != "/" && !found; {
 		dir = path.Dir(dir)
 		for _, f := range m.dirs[dir] {
-			// Go code can embed a file, and its importers depend on that.
-			if f.test || f.lang == "go" && !slices.Contains(pathParts(p), "testdata") &&
-				m.importsEmbed(f) {
+			if f.test || rulesOf(f.lang).loading.embedsData(m.Graph, f, p) {
 				m.reach(f.node, wayLoaded, why, start)
 				found = true
 			}
 		}
 	}
-}
-
-func (m *impact) importsEmbed(f *file) bool {
-	std := graph.Symbol{Manager: graph.ManagerGo, Package: "std"}
-	return m.imports(f, m.find(graph.IDOf(std.Child(graph.NamespaceDesc, "embed").String())))
 }
 
 func (m *impact) run() {
@@ -132,17 +125,23 @@ func (m *impact) users(r reached) {
 			continue
 		}
 		m.reach(l.from, wayAffected, verb(t), r)
-		// Top-level code and initializers run on import. In Go, mentioning a type runs nothing.
-		if (from.Kind == graph.File || modules.Has(from.Kind) || m.initializes(l.from)) &&
-			(callEdges.Has(t) || from.Lang != "go" || m.hasEdge(l.from, callEdges)) {
+		if m.runsOnImport(l.from, t) {
 			m.reach(m.fileOf(from).node, wayLoaded, verb(t), r)
 		}
 	}
 }
 
+// runsOnImport reports whether an edge of type t from n belongs to top-level code or to an
+// initializer. Where names are static, such code runs nothing unless it has a call.
+func (g *Graph) runsOnImport(n node, t graph.EdgeType) bool {
+	v := g.vertex[n]
+	return (v.Kind == graph.File || modules.Has(v.Kind) || g.initializes(n)) &&
+		(callEdges.Has(t) || !rulesOf(v.Lang).staticNames || g.hasEdge(n, callEdges))
+}
+
 // indirect follows what the edges into a node do not show.
 func (m *impact) indirect(r reached, v *graph.Vertex) {
-	n, f := r.node, m.fileOf(v)
+	n, f, rules := r.node, m.fileOf(v), rulesOf(v.Lang)
 	if v.Kind == graph.Method {
 		for _, e := range m.out[n] {
 			if e.typ == graph.Overrides && m.vertex[e.to] != nil {
@@ -161,9 +160,9 @@ func (m *impact) indirect(r reached, v *graph.Vertex) {
 	if r.depth > 0 {
 		m.symbols = append(m.symbols, r)
 	}
-	if v.Kind == graph.Method || v.Kind.Callable() && v.Lang != "go" {
+	if v.Kind == graph.Method || v.Kind.Callable() && !rules.staticNames {
 		for _, l := range m.unresolved(v.Name) {
-			if family(m.vertex[l.from].Lang) == family(v.Lang) {
+			if sameFamily(m.vertex[l.from].Lang, v.Lang) {
 				m.reach(l.from, wayAffected, verb(graph.UnresolvedCall), r)
 			}
 		}
@@ -175,10 +174,9 @@ func (m *impact) indirect(r reached, v *graph.Vertex) {
 	switch {
 	case isTest(v):
 		m.reach(n, wayTest, r.verb, last)
-	case v.Lang == "go" && v.Kind == graph.Function && (v.Name == "init" || v.Name == "TestMain"),
-		r.depth == 0 && m.initializes(n):
+	case rules.loading.runsOnLoad(v), r.depth == 0 && m.initializes(n):
 		m.reach(f.node, wayLoaded, "runs", r)
-	case v.Lang != "go" && (f.test || v.Has(graph.FlagTest)):
+	case !rules.packageTests && (f.test || v.Has(graph.FlagTest)):
 		m.reach(f.node, wayTest, r.verb, last)
 	}
 }
@@ -205,11 +203,12 @@ func (m *impact) loaded(r reached) {
 		return
 	}
 	f := m.fileOf(v)
-	if !f.test || f.lang != "go" {
+	packageTests := rulesOf(f.lang).packageTests
+	if !f.test || !packageTests {
 		m.reach(f.pkg, wayLoaded, "contains", r)
 	}
 	last := reached{node: r.cause, depth: r.depth - 1}
-	if f.lang != "go" {
+	if !packageTests {
 		if f.test {
 			m.reach(f.node, wayTest, r.verb, last)
 		}
@@ -251,7 +250,9 @@ func (m *impact) linked(old *Graph) func(node) bool {
 			}
 		}
 	}
-	return func(n node) bool { return m.vertex[n].Lang != "go" || dirs[m.fileOf(m.vertex[n]).dir] }
+	return func(n node) bool {
+		return !rulesOf(m.vertex[n].Lang).packageTests || dirs[m.fileOf(m.vertex[n]).dir]
+	}
 }
 
 // results finishes the search and continues it in other repositories. Names of removed symbols come
@@ -283,8 +284,7 @@ func (m *impact) results(ctx context.Context, old *Graph) (symbols, tests []Affe
 	}
 	beyond, err := m.otherRepositories(ctx, old)
 	for _, a := range beyond {
-		if symbols = append(symbols, a); isTest(&a.Symbol.Vertex) ||
-			a.Symbol.Lang != "go" && (a.Symbol.Has(graph.FlagTest) || testPath(a.Symbol.Path)) {
+		if symbols = append(symbols, a); isForeignTest(&a.Symbol.Vertex) {
 			tests = append(tests, a)
 		}
 	}
@@ -293,8 +293,11 @@ func (m *impact) results(ctx context.Context, old *Graph) (symbols, tests []Affe
 	return symbols, tests, err
 }
 
-func testPath(p string) bool {
-	return matchAny([]string{"*.test.*", "*.spec.*", "**/__tests__"}, p)
+// isForeignTest reports whether a symbol of another repository is a test, or stands for its file
+// of tests.
+func isForeignTest(v *graph.Vertex) bool {
+	return isTest(v) ||
+		!rulesOf(v.Lang).packageTests && (v.Has(graph.FlagTest) || isScriptTestPath(v.Path))
 }
 
 // otherRepositories follows resolved edges from the affected exported symbols.

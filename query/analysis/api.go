@@ -7,19 +7,6 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// importable reports whether other repositories may import a file.
-func (g *Graph) importable(f *file) bool {
-	switch {
-	case f.test:
-		return false
-	case f.lang != "go":
-		return true
-	}
-	dir := "/" + f.dir + "/"
-	return f.pkg != none && g.vertex[f.pkg].Signature != "package main" &&
-		!strings.Contains(dir, "/internal/") && !strings.Contains(dir, "/testdata/")
-}
-
 // api marks the exported symbols of importable files, the types that these expose, and the exported
 // members of both.
 func (g *Graph) api() []bool {
@@ -31,7 +18,7 @@ func (g *Graph) api() []bool {
 		}
 	}
 	for _, f := range g.fileList {
-		importable := g.importable(f)
+		importable := !f.test && rulesOf(f.lang).reach.importable(g, f)
 		for _, n := range f.symbols {
 			if v := g.vertex[n]; importable && g.parent[n] == none && v.Has(graph.FlagExported) &&
 				!v.Has(graph.FlagTest) {
@@ -61,26 +48,14 @@ func (g *Graph) api() []bool {
 
 // isTest reports whether a test runner starts a symbol by its name.
 func isTest(v *graph.Vertex) bool {
-	switch {
-	case !v.Has(graph.FlagTest) || !v.Kind.Callable() || family(v.Lang) == "typescript":
-		return false
-	case v.Lang != "go":
-		return strings.HasPrefix(strings.ToLower(v.Name), "test")
-	}
-	return v.Kind == graph.Function && v.Name != "TestMain" &&
-		slices.ContainsFunc([]string{"Test", "Benchmark", "Example", "Fuzz"},
-			func(prefix string) bool { return strings.HasPrefix(v.Name, prefix) })
+	return v.Has(graph.FlagTest) && v.Kind.Callable() && rulesOf(v.Lang).reach.runsAsTest(v)
 }
 
 // protocolMethod reports whether a runtime or standard library calls methods of this name without
 // a declared interface.
 func protocolMethod(v *graph.Vertex) bool {
-	switch v.Name {
-	case "Error", "String", "GoString", "Format", "Unwrap", "Is", "As":
-		return v.Lang == "go"
-	case "toString", "toJSON", "valueOf", "then", "next", "return", "throw", "equals", "hashCode",
-		"readObject", "writeObject", "readResolve", "writeReplace":
-		return v.Lang != "go"
+	if slices.Contains(rulesOf(v.Lang).protocolMethods, v.Name) {
+		return true
 	}
 	for _, prefix := range []string{"Marshal", "Unmarshal", "Gob", "__", "["} {
 		if strings.HasPrefix(v.Name, prefix) {
@@ -92,8 +67,14 @@ func protocolMethod(v *graph.Vertex) bool {
 
 // calledFromOutside reports whether a method is known to be a hook for code outside the repository.
 func (g *Graph) calledFromOutside(n node) bool {
+	return protocolMethod(g.vertex[n]) || g.hasForeign(n, graph.Overrides) || g.mayOverrideForeign(n)
+}
+
+// mayOverrideForeign reports whether a member that is not private belongs to a type which declares
+// a base outside the repository.
+func (g *Graph) mayOverrideForeign(n node) bool {
 	v, p := g.vertex[n], g.parent[n]
-	return protocolMethod(v) || g.hasForeign(n, graph.Overrides) ||
-		p != none && v.Lang != "go" && g.hasForeign(p, graph.Extends, graph.Implements) &&
-			(v.Has(graph.FlagExported) || !strings.Contains(v.Signature, "private "))
+	return p != none && !rulesOf(v.Lang).implicitInterfaces &&
+		g.hasForeign(p, graph.Extends, graph.Implements) &&
+		(v.Has(graph.FlagExported) || !strings.Contains(v.Signature, "private "))
 }

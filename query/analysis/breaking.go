@@ -82,9 +82,8 @@ func (c *comparison) judge(ctx context.Context, n node) (incompatibility, error)
 			return why, err
 		}
 	}
-	if a.Kind == graph.Struct && a.Lang == "go" && c.base.comparable(n, map[node]bool{}) &&
-		!c.head.comparable(n, map[node]bool{}) {
-		return incompatibility{"it can no longer be compared with ==", true}, nil
+	if why := rulesOf(a.Lang).declarations.lostCapability(c, n); why.reason != "" {
+		return why, nil
 	}
 	if typeKinds.Has(a.Kind) {
 		return c.judgeMembers(n), nil
@@ -92,44 +91,8 @@ func (c *comparison) judge(ctx context.Context, n node) (incompatibility, error)
 	return incompatibility{}, nil
 }
 
-// comparable reports whether a Go type or field holds no slice, map or function, as far as the
-// repository defines it.
-func (g *Graph) comparable(n node, seen map[node]bool) bool {
-	v := g.vertex[n]
-	if v == nil || seen[n] || v.Kind == graph.Interface || v.Kind == graph.Method {
-		return true
-	}
-	seen[n] = true
-	if v.Kind != graph.Struct {
-		d := declaration(spelling(v.Signature, "go"))
-		if d.at(0) == "*" { // an embedded pointer
-			return true
-		}
-		switch d = d.after(v.Name); {
-		case d.at(0) == "map" || d.at(0) == "func" || d.at(0) == "[" && d.at(1) == "]":
-			return false
-		case d.at(0) == "*" || d.at(0) == "chan" || d.at(0) == "<" || d.at(0) == "interface" ||
-			slices.Contains(d, "["):
-			return true
-		}
-	}
-	return !slices.ContainsFunc(g.out[n], func(e edge) bool {
-		switch to := g.vertex[e.to]; {
-		case to == nil || e.typ == graph.Implements:
-			return false
-		case e.typ == graph.Embeds && slices.ContainsFunc(g.membersNamed(n, to.Name), func(m node) bool {
-			return strings.HasPrefix(g.vertex[m].Signature, "*")
-		}):
-			return false
-		}
-		return !g.comparable(e.to, seen)
-	})
-}
-
 func (g *Graph) isAlias(n node) bool {
-	v := g.vertex[n]
-	return v.Lang == "go" && v.Kind == graph.TypeAlias &&
-		declaration(spelling(v.Signature, "go")).index("=", false) >= 0
+	return rulesOf(g.vertex[n].Lang).declarations.isAlias(g.vertex[n])
 }
 
 // judgeRemoved allows for symbols that are now inherited or have another kind.
@@ -208,7 +171,7 @@ func (c *comparison) judgeMembers(n node) incompatibility {
 	sealed := false
 	for name, m := range before {
 		v := c.base.vertex[m]
-		sealed = sealed || v.Lang == "go" && !v.Has(graph.FlagExported)
+		sealed = sealed || rulesOf(v.Lang).implicitInterfaces && !v.Has(graph.FlagExported)
 		if _, kept := after[name]; !kept && v.Has(graph.FlagExported) && c.base.parent[m] != n &&
 			c.head.vertex[m] != nil && (wasOpen || !open) {
 			lost = append(lost, name)
@@ -217,9 +180,7 @@ func (c *comparison) judgeMembers(n node) incompatibility {
 	isInterface := c.head.vertex[n].Kind == graph.Interface
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		v := c.head.vertex[after[name]]
-		if _, had := before[name]; !had && !sealed && !strings.Contains(v.Signature, name+"?") &&
-			(v.Has(graph.FlagAbstract) && (isInterface || v.Lang != "go") ||
-				isInterface && v.Kind == graph.Field && family(v.Lang) == "typescript") {
+		if _, had := before[name]; !had && !sealed && mustImplement(v, isInterface) {
 			required = append(required, name)
 		}
 	}
@@ -236,6 +197,18 @@ func (c *comparison) judgeMembers(n node) incompatibility {
 		return incompatibility{"it no longer includes an external interface", true}
 	}
 	return incompatibility{}
+}
+
+// mustImplement reports whether the subtypes of an interface or a class have to provide a member.
+func mustImplement(member *graph.Vertex, inInterface bool) bool {
+	rules := rulesOf(member.Lang)
+	switch {
+	case strings.Contains(member.Signature, member.Name+"?"):
+		return false
+	case member.Has(graph.FlagAbstract):
+		return inInterface || !rules.implicitInterfaces
+	}
+	return inInterface && member.Kind == graph.Field && rules.structuralTypes
 }
 
 // localUsers returns the users in the repository that the change did not adapt.
@@ -255,7 +228,7 @@ func (c *comparison) localUsers(ctx context.Context, nodes []node, why incompati
 			switch {
 			case strings.HasPrefix(why.reason, requires):
 				broken = e.typ == graph.Implements && c.head.lacksMembers(l.from, n)
-			case why.reason == unexported && family(user.Lang) == "typescript":
+			case why.reason == unexported && rulesOf(user.Lang).fileModules:
 				broken = uses(user, e.typ) && user.Path != c.base.vertex[n].Path && !c.fileEdited(user.Path)
 			case !broken:
 			case c.head.vertex[n] == nil && c.fileEdited(user.Path):

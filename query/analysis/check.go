@@ -151,7 +151,7 @@ func (c *comparison) seeds(ctx context.Context, edited []string) (*impact, error
 		f := c.head.files[p]
 		switch old := c.base.files[p]; {
 		case f == nil && old != nil && old.lang != "":
-			if old.lang != "go" {
+			if !rulesOf(old.lang).packageTests {
 				m.seed(old.pkg, wayLoaded)
 			}
 		case f == nil || f.lang == "" || c.head.vertex[f.node].Status == graph.StatusSkipped:
@@ -184,27 +184,14 @@ func (c *comparison) topLevelDiffers(ctx context.Context, old, now *file) (bool,
 	return !ok || !slices.Equal(before, c.head.topLevel(now, text)), err
 }
 
-// topLevel returns the tokens outside of definitions. In Go it leaves out what has no effect of its
-// own: keywords, brackets, the package clause and named imports.
+// topLevel returns the tokens outside of definitions that have an effect of their own.
 func (g *Graph) topLevel(f *file, text string) (out []string) {
-	l := newLexer(text, f.lang)
+	l, rules := newLexer(text, f.lang), rulesOf(f.lang)
 	previous := ""
 	for t := l.next(); t.kind != 0; previous, t = t.text, l.next() {
-		directive := strings.HasPrefix(t.text, "//go:")
-		if t.kind == tokenComment && !directive || g.holder(f, t.line, t.column) != f.node {
-			continue
-		}
-		if f.lang != "go" || directive || previous == "_" || t.kind == tokenWord &&
-			previous != "package" &&
-			!slices.Contains([]string{"package", "import", "var", "const", "type"}, t.text) &&
-			!importAlias(l) {
+		if g.holder(f, t.line, t.column) == f.node && rules.loading.hasEffect(l, previous, t) {
 			out = append(out, t.text)
 		}
 	}
 	return out
-}
-
-// importAlias reports whether the word that l has just read is followed by a string.
-func importAlias(l *lexer) bool {
-	return strings.HasPrefix(strings.TrimLeft(l.src[l.at:], " \t"), `"`)
 }

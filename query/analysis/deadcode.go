@@ -90,9 +90,7 @@ func (d *deadCode) markRoots(ctx context.Context, req DeadCodeRequest, api []boo
 		v := d.vertex[n]
 		switch {
 		case !symbolKinds.Has(v.Kind), api[n] && !req.IncludeExported, isTest(v),
-			v.Has(graph.FlagTest) && (v.Lang != "go" || v.Name == "TestMain"),
-			v.Kind.Callable() && (v.Name == "main" || v.Name == "Main"),
-			v.Kind == graph.Function && v.Lang == "go" && v.Name == "init",
+			v.Kind.Callable() && (v.Name == "main" || v.Name == "Main"), rulesOf(v.Lang).reach.isRoot(v),
 			d.hasEdge(n, graph.NewEdgeSet(graph.Handles)), fixture(v.Path):
 			d.mark(n, live, none)
 		case d.initializes(n):
@@ -149,69 +147,28 @@ func namedBy(qualified, name string) bool {
 
 // initializes reports whether a variable's initializer runs code when its file is loaded.
 func (g *Graph) initializes(n node) bool {
-	v := g.vertex[n]
-	if v.Kind != graph.Variable && (v.Kind != graph.Constant || v.Lang == "go") {
-		return false
-	}
-	return g.hasEdge(n, graph.NewEdgeSet(graph.Calls, graph.UnresolvedCall)) ||
-		v.Lang != "go" && strings.Contains(v.Signature, "(")
+	return rulesOf(g.vertex[n].Lang).loading.hasInitializer(g, n)
 }
 
 func (d *deadCode) structuralDoubt(n node) string {
 	v := d.vertex[n]
-	switch lang := family(v.Lang); {
+	rules := rulesOf(v.Lang)
+	switch {
 	case d.parent[n] != none && d.level[d.parent[n]] == live && d.memberDoubt(n) != "":
 		return d.memberDoubt(n)
 	case d.initializes(n):
 		return "unused, but its initializer may have side effects"
-	case v.Lang == "go" && v.Kind == graph.Constant && enumerated(v):
-		return "unused, but removing it may renumber the constants after it"
-	case lang == "typescript" && !d.isModule(d.fileOf(v)):
-		return "no known use, but a page may use the globals of a script"
-	case strings.HasSuffix(v.Path, ".d.ts"):
-		return "no known use, but a declaration file may describe or extend outside code"
-	case d.sharesDeclaration(n):
-		return "unused, but declared together with another name"
-	case lang != "go" && lang != "typescript" && lang != "python" && v.Lang != "java":
-		return "no known use, but references in " + v.Lang + " are not resolved completely"
 	}
-	return ""
-}
-
-// isModule reports whether a JavaScript or TypeScript file imports or exports something.
-func (g *Graph) isModule(f *file) bool {
-	return f.node != none && g.hasEdge(f.node, graph.NewEdgeSet(graph.Imports)) ||
-		slices.ContainsFunc(f.symbols, func(n node) bool {
-			return g.parent[n] == none && g.vertex[n].Has(graph.FlagExported)
-		})
-}
-
-// enumerated reports whether the value of a Go constant depends on its position.
-func enumerated(v *graph.Vertex) bool {
-	return !strings.Contains(v.Signature, "=") || slices.Contains(spelling(v.Signature, "go"), "iota")
-}
-
-func (d *deadCode) sharesDeclaration(n node) bool {
-	v := d.vertex[n]
-	if v.Kind != graph.Variable && v.Kind != graph.Constant {
-		return false
+	if why := rules.reach.removalDoubt(d.Graph, n); why != "" || rules.resolved {
+		return why
 	}
-	names, _, _ := strings.Cut(v.Signature, "=")
-	list := d.fileOf(v).symbols
-	i, _ := slices.BinarySearchFunc(list, v, func(m node, v *graph.Vertex) int {
-		return byLocation(d.vertex[m], v)
-	})
-	if v.Lang == "go" { // a following constant may repeat this one's expression
-		return strings.Contains(names, ",") || v.Kind == graph.Constant && i+1 < len(list) &&
-			d.vertex[list[i+1]].Kind == graph.Constant && enumerated(d.vertex[list[i+1]])
-	}
-	return i > 0 && d.vertex[list[i-1]].Span == v.Span ||
-		i+1 < len(list) && d.vertex[list[i+1]].Span == v.Span
+	return "no known use, but references in " + v.Lang + " are not resolved completely"
 }
 
 // readSources looks for the names of candidates in the source (AN3).
 func (d *deadCode) readSources(ctx context.Context, candidates []node) error {
-	byName, wide, dirs := map[string][]node{}, map[string]bool{}, map[string][]node{}
+	byName, dirs := map[string][]node{}, map[string][]node{}
+	var wide graph.LanguageSet // families with a candidate that other directories can see
 	for _, n := range candidates {
 		v := d.vertex[n]
 		if d.level[n] != dead || v.Kind == graph.Field || v.Kind == graph.EnumMember {
@@ -219,14 +176,14 @@ func (d *deadCode) readSources(ctx context.Context, candidates []node) error {
 		}
 		dir := d.fileOf(v).dir
 		byName[v.Name], dirs[dir] = append(byName[v.Name], n), append(dirs[dir], n)
-		if v.Lang != "go" || v.Has(graph.FlagExported) {
-			wide[family(v.Lang)] = true
+		if !rulesOf(v.Lang).importsPackages || v.Has(graph.FlagExported) {
+			wide |= graph.FamilyOf(v.Lang)
 		}
 	}
 	d.mentions, d.named = map[node][]node{}, map[node]bool{}
 	for _, f := range d.fileList {
 		language, hides := d.hidesCode(f)
-		if language == "" || !wide[language] && dirs[f.dir] == nil {
+		if language == "" || wide&graph.FamilyOf(language) == 0 && dirs[f.dir] == nil {
 			continue
 		}
 		text, ok, err := d.source(ctx, f)
@@ -242,7 +199,7 @@ func (d *deadCode) readSources(ctx context.Context, candidates []node) error {
 				d.session.unindexed("%s: source is not stored, so less dead code is certain", d.rev.Name)
 			}
 			for _, n := range candidates {
-				if d.level[n] == dead && family(d.vertex[n].Lang) == language && d.visible(n, f, hides) {
+				if d.level[n] == dead && sameFamily(d.vertex[n].Lang, language) && d.visible(n, f, hides) {
 					d.suspect(n, "no known use, but "+f.path+" could not be searched")
 				}
 			}
@@ -251,18 +208,8 @@ func (d *deadCode) readSources(ctx context.Context, candidates []node) error {
 	return nil
 }
 
-// visible reports whether a file can refer to a symbol by name. The imports of an unread file are
-// unknown.
 func (g *Graph) visible(n node, f *file, unread bool) bool {
-	v := g.vertex[n]
-	home := g.fileOf(v)
-	switch exported := v.Has(graph.FlagExported); {
-	case v.Lang == "go" && home.dir != f.dir:
-		return exported && (unread || g.parent[n] != none || g.imports(f, home.pkg))
-	case (v.Lang == "typescript" || v.Lang == "tsx") && !exported && g.parent[n] == none:
-		return home == f || home.node != none && !g.hasEdge(home.node, graph.NewEdgeSet(graph.Imports))
-	}
-	return true
+	return rulesOf(g.vertex[n].Lang).reach.visible(g, n, f, unread)
 }
 
 func (g *Graph) imports(f *file, pkg node) bool {
@@ -299,13 +246,12 @@ func (d *deadCode) scan(f *file, text string, byName map[string][]node) (recorde
 			}
 		}
 	}
-	l := newLexer(text, f.lang)
+	l, staticNames := newLexer(text, f.lang), rulesOf(f.lang).staticNames
 	for t := l.next(); t.kind != 0; t = l.next() {
 		switch {
 		case t.kind == tokenWord:
 			visit(t)
-		case t.kind == tokenString && f.lang != "go", t.kind == tokenComment &&
-			(strings.HasPrefix(t.text, "//go:") || strings.HasPrefix(t.text, "//export")):
+		case t.kind == tokenString && !staticNames, t.kind == tokenComment && isDirective(t.text):
 			t.words(visit)
 		case t.text == "@":
 			d.suspectDecorated(f, t)
@@ -320,12 +266,13 @@ func (d *deadCode) explained(holder node, name string) (count int) {
 	concrete := func(v *graph.Vertex) bool {
 		return v != nil && v.Name == name && symbolKinds.Has(v.Kind) && !v.Has(graph.FlagAbstract)
 	}
-	if v := d.vertex[holder]; concrete(v) && (v.Lang == "go" || d.parent[holder] == none) {
+	v := d.vertex[holder]
+	static := rulesOf(v.Lang).staticNames
+	if concrete(v) && (static || d.parent[holder] == none) {
 		count++
 	}
 	for _, e := range d.out[holder] {
-		if e.typ == graph.Calls && e.resolution == graph.Exact && concrete(d.vertex[e.to]) &&
-			d.vertex[holder].Lang == "go" {
+		if static && e.typ == graph.Calls && e.resolution == graph.Exact && concrete(d.vertex[e.to]) {
 			count += int(e.count)
 		}
 	}

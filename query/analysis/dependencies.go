@@ -72,7 +72,8 @@ func (g *Graph) condense(level Level, depth int, selected func(*graph.Vertex) bo
 		if _, ok := numbers[key]; !ok {
 			numbers[key], c.names = len(c.names), append(c.names, cmp.Or(name, v.Key))
 		}
-		if c.unit[n] = numbers[key]; level == LevelPackage && f.lang == "go" && f.pkg != none {
+		c.unit[n] = numbers[key]
+		if level == LevelPackage && f.pkg != none && rulesOf(f.lang).importsPackages {
 			c.unit[f.pkg] = c.unit[n]
 		}
 	}

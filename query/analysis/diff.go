@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -141,43 +140,14 @@ func (c *comparison) fileEdited(p string) bool {
 		})
 }
 
-// declaration returns the tokens of a signature, from the source if the stored one is clipped.
 func (g *Graph) declaration(ctx context.Context, n node) (declaration, error) {
-	v := g.vertex[n]
-	if v.Lang == "go" && v.Kind == graph.Constant && enumerated(v) {
-		return g.enumeratedConstant(n), nil
-	}
-	if !clipped(v) || v.Lang != "go" && (v.Kind.Callable() || len(g.members(n)) > 0) ||
-		v.Kind == graph.Struct || v.Kind == graph.Interface {
-		return spelling(v.Signature, v.Lang), nil
-	}
-	text, err := g.text(ctx, n)
-	d := declaration(spelling(cmp.Or(text, v.Signature), v.Lang))
-	if v.Kind.Callable() {
-		d = d.withoutBody()
-	}
-	return d, err
+	return rulesOf(g.vertex[n].Lang).declarations.declarationOf(ctx, g, n)
 }
 
-// enumeratedConstant spells a Go constant with the expression that it repeats, and with iota
-// replaced by the distance from that expression.
-func (g *Graph) enumeratedConstant(n node) declaration {
-	v := g.vertex[n]
-	list := g.fileOf(v).symbols
-	at, _ := slices.BinarySearchFunc(list, v, func(m node, v *graph.Vertex) int {
-		return byLocation(g.vertex[m], v)
-	})
-	for i := min(at, len(list)-1); i >= 0; i-- {
-		if first := g.vertex[list[i]]; first.Kind == graph.Constant &&
-			strings.Contains(first.Signature, "=") {
-			d := declaration(spelling(first.Signature, "go")).after(first.Name)
-			if k := slices.Index(d, "iota"); k >= 0 {
-				d[k] = strconv.Itoa(at - i)
-			}
-			return append(declaration{v.Name}, d...)
-		}
-	}
-	return spelling(v.Signature, "go")
+// spellDefinition returns the tokens of a whole definition, or of its signature without source.
+func (g *Graph) spellDefinition(ctx context.Context, n node) (declaration, error) {
+	text, err := g.text(ctx, n)
+	return spelling(cmp.Or(text, g.vertex[n].Signature), g.vertex[n].Lang), err
 }
 
 func (c *comparison) declarations(ctx context.Context, n node) (a, b declaration, err error) {

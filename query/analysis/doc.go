@@ -2,7 +2,9 @@
 // architecture; differences between revisions; policy checks of a change; and refactoring plans.
 //
 // A Session loads one repository into a Graph, and the algorithms run in memory. Other repositories
-// are read edge by edge, where users are looked up.
+// are read edge by edge, where users are looked up, with the links of query/link.
+//
+// What differs between languages is declared in language.go and implemented in the lang_*.go files.
 //
 // Invariants:
 //

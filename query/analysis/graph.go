@@ -114,7 +114,7 @@ var (
 
 // uses reports whether an edge from v is a use of its target.
 func uses(v *graph.Vertex, t graph.EdgeType) bool {
-	return useEdges.Has(t) || subtypeEdges.Has(t) && v.Lang != "go"
+	return useEdges.Has(t) || subtypeEdges.Has(t) && !rulesOf(v.Lang).implicitInterfaces
 }
 
 // loading holds the options of load.
@@ -285,7 +285,7 @@ func (g *Graph) addFile(p string, nodes []node) {
 			}
 		}
 	}
-	f.test = f.test || tests > 0 && tests == len(f.symbols) || strings.HasSuffix(p, "_test.go")
+	f.test = f.test || tests > 0 && tests == len(f.symbols) || isGoTestFile(p)
 	if f.node != none {
 		g.files[p], g.fileList = f, append(g.fileList, f)
 	}
@@ -425,15 +425,11 @@ func (g *Graph) unresolved(name string) []edgeRef {
 	return nil
 }
 
-// family maps languages that refer to each other to one name.
-func family(language string) string {
-	switch language {
-	case "javascript", "tsx":
-		return "typescript"
-	case "kotlin", "scala":
-		return "java"
-	case "c":
-		return "cpp"
-	}
-	return language
+// position returns the symbols of the file of n, and where n is among them.
+func (g *Graph) position(n node) (symbols []node, i int) {
+	symbols = g.fileOf(g.vertex[n]).symbols
+	i, _ = slices.BinarySearchFunc(symbols, g.vertex[n], func(m node, v *graph.Vertex) int {
+		return byLocation(g.vertex[m], v)
+	})
+	return symbols, i
 }

@@ -19,10 +19,19 @@ type token struct {
 	line, column uint32
 }
 
+// syntax is what the lexer needs to know of a language.
+type syntax struct {
+	hashComments bool // comments begin with #, and not with // or /*
+	tripleQuotes bool
+	rawBackticks bool
+	script       bool // templates, regular expressions and #private names
+}
+
 // lexer splits source text well enough to tell names from comments and strings. It knows no
 // grammar. A quote that is not closed on its line is punctuation, so one mistake does not spread.
 type lexer struct {
-	src, lang string
+	syntax
+	src       string
 	at        int
 	line      uint32
 	lineStart int
@@ -32,7 +41,7 @@ type lexer struct {
 }
 
 func newLexer(src, language string) *lexer {
-	return &lexer{src: src, lang: family(language), line: 1}
+	return &lexer{syntax: rulesOf(language).syntax, src: src, line: 1}
 }
 
 func isWordByte(c byte) bool {
@@ -74,22 +83,21 @@ func (l *lexer) measure(s string) (tokenKind, int) {
 		}
 		return tokenWord, n
 	}
-	script := l.lang == "typescript"
 	switch c {
 	case '#', '/':
 		return l.slashOrHash(s)
 	case '"', '\'':
-		if triple := s[:min(3, len(s))]; !script && l.lang != "go" && triple == string([]byte{c, c, c}) {
+		if triple := s[:min(3, len(s))]; l.tripleQuotes && triple == string([]byte{c, c, c}) {
 			return tokenString, through(s, 3, triple)
 		}
 		if n := quoted(s, c); n > 0 {
 			return tokenString, n
 		}
 	case '`':
-		if script {
+		if l.script {
 			return l.templateText(s, 1)
 		}
-		if l.lang == "go" {
+		if l.rawBackticks {
 			return tokenString, through(s, 1, "`")
 		}
 	case '{':
@@ -103,13 +111,12 @@ func (l *lexer) measure(s string) (tokenKind, int) {
 }
 
 func (l *lexer) slashOrHash(s string) (tokenKind, int) {
-	hashes := l.lang == "python" || l.lang == "ruby" || l.lang == "bash"
 	switch {
-	case hashes && s[0] == '#', !hashes && strings.HasPrefix(s, "//"):
+	case l.hashComments && s[0] == '#', !l.hashComments && strings.HasPrefix(s, "//"):
 		return tokenComment, len(strings.TrimSuffix(s[:through(s, 1, "\n")], "\n"))
-	case !hashes && strings.HasPrefix(s, "/*"):
+	case !l.hashComments && strings.HasPrefix(s, "/*"):
 		return tokenComment, through(s, 2, "*/")
-	case l.lang != "typescript":
+	case !l.script:
 	case s[0] == '#' && len(s) > 1 && isWordByte(s[1]): // a private name
 		_, n := l.measure(s[1:])
 		return tokenWord, n + 1

@@ -99,7 +99,7 @@ func (g *Graph) memberDoubt(n node) string {
 	switch v := g.vertex[n]; {
 	case v.Has(graph.FlagAbstract):
 		return "never called, but implementations and assertions may depend on it"
-	case v.Has(graph.FlagExported) || v.Lang == "python" || g.calledFromOutside(n):
+	case v.Has(graph.FlagExported) || rulesOf(v.Lang).reflective || g.calledFromOutside(n):
 		return "no known use, but reflection or an external interface may reach it"
 	}
 	return ""

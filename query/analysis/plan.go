@@ -131,7 +131,7 @@ func validatePlan(s *Symbol, kind Refactoring, to string) error {
 		return invalid("the new name or place is empty or too long")
 	case kind == Rename && to == s.Name:
 		return invalid("%s already has this name", s.Name)
-	case kind == Rename && !validName(to, s):
+	case kind == Rename && !rulesOf(s.Lang).renames.validName(to, s):
 		return invalid("%.100q is not a valid name in %s", to, s.Lang)
 	case kind == ChangeSignature && !s.Kind.Callable():
 		return invalid("%s is a %s and has no parameters", s.Name, s.Kind)
@@ -169,7 +169,7 @@ func (p *planner) findSubject(ctx context.Context) error {
 	for _, n := range s.nodes {
 		s.embedded = s.embedded || typeKinds.Has(v.Kind) && p.vertex[n].Kind == graph.Field
 	}
-	if s.member && family(v.Lang) == "typescript" {
+	if s.member && rulesOf(v.Lang).structuralTypes {
 		err := p.eachOutside(ctx, func(o *graph.Vertex) {
 			s.external = s.external || o.Name == v.Name && o.Kind != graph.UnresolvedRef
 		})
@@ -181,9 +181,7 @@ func (p *planner) findSubject(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.thirdParty = slices.ContainsFunc(imports, func(t target) bool {
-		return t.external && strings.Contains(pathParts(t.name)[0], ".")
-	})
+	p.thirdParty = slices.ContainsFunc(imports, isThirdPartyModule)
 	names, err := p.titles(ctx, external)
 	for _, name := range slices.Sorted(maps.Values(names)) {
 		p.block("it implements %s, which is defined outside %s", name, p.rev.Name)
@@ -214,7 +212,7 @@ func (p *planner) findAliases(ctx context.Context) error {
 
 // sharingName returns the symbols whose name is tied to that of n.
 func (p *planner) sharingName(n node) (out []node) {
-	v, parent := p.vertex[n], p.parent[n]
+	v := p.vertex[n]
 	for _, e := range p.out[n] {
 		if e.typ == graph.Overrides {
 			out = append(out, e.to)
@@ -228,33 +226,11 @@ func (p *planner) sharingName(n node) (out []node) {
 			out = append(out, p.membersNamed(l.from, v.Name)...)
 		}
 	}
-	if v.Kind == graph.Class && v.Lang != "python" {
-		out = append(out, p.membersNamed(n, v.Name)...) // constructors
+	rules := rulesOf(v.Lang)
+	if v.Kind == graph.Class && !rules.fixedConstructor {
+		out = append(out, p.membersNamed(n, v.Name)...)
 	}
-	if parent == none && family(v.Lang) == "typescript" { // a type and a value share their imports
-		for _, m := range p.fileOf(v).symbols {
-			if p.parent[m] == none && title(p.vertex[m]) == title(v) {
-				out = append(out, m)
-			}
-		}
-	}
-	if parent == none || family(v.Lang) != "typescript" || v.Has(graph.FlagStatic) {
-		return out
-	}
-	// Fields and accessors override each other without an edge.
-	inherits := graph.NewEdgeSet(graph.Extends, graph.Implements)
-	for types, i := []node{parent}, 0; i < len(types); i++ {
-		out = append(out, p.membersNamed(types[i], v.Name)...)
-		for _, e := range p.out[types[i]] {
-			if inherits.Has(e.typ) && p.vertex[e.to] != nil && !slices.Contains(types, e.to) {
-				types = append(types, e.to)
-			}
-		}
-	}
-	for _, t := range p.subtypes(parent) {
-		out = append(out, p.membersNamed(t, v.Name)...)
-	}
-	return out
+	return append(out, rules.renames.tiedNames(p, n)...)
 }
 
 // subtypes returns a type and all that inherit from it.
@@ -353,28 +329,6 @@ func (g *Graph) eachOutside(ctx context.Context, visit func(*graph.Vertex)) erro
 	return nil
 }
 
-// mayMatch reports whether a value of one TypeScript type may be used as the other: it has all of
-// the other's required members, and more than half of the members of the smaller type.
-func (g *Graph) mayMatch(a, b node) bool {
-	if g.vertex[a].Kind == graph.Class && g.vertex[b].Kind == graph.Class {
-		return false
-	}
-	these, _ := g.memberSet(a)
-	those, _ := g.memberSet(b)
-	assignable := func(source, target map[string]node) bool {
-		shared := 0
-		for name, m := range target {
-			if _, ok := source[name]; ok {
-				shared++
-			} else if !strings.Contains(g.vertex[m].Signature, name+"?") {
-				return false
-			}
-		}
-		return 2*shared > min(len(source), len(target))
-	}
-	return assignable(these, those) || assignable(those, these)
-}
-
 // doubtNamesakes lists members that may have to match although no edge says so.
 func (p *planner) doubtNamesakes(f *finder) {
 	s := p.subject
@@ -382,48 +336,14 @@ func (p *planner) doubtNamesakes(f *finder) {
 		return
 	}
 	for _, n := range f.namesakes() {
-		v, parent := p.vertex[n], p.parent[n]
-		switch {
-		case parent == none || family(v.Lang) != family(s.Lang):
-		case s.Lang == "go" && s.Kind == graph.Field:
-			if slices.Equal(p.fields(parent), p.fields(p.parent[p.node])) {
-				f.doubt(placeOf(v), "a struct with the same fields, which may be converted to this one")
-			}
-		case s.Lang == "go":
-			if s.Kind == graph.Method && v.Kind == graph.Method && v.Arity == s.Arity &&
-				p.visible(p.node, p.fileOf(v), false) && (p.untracked(n) || p.untracked(p.node) ||
-				slices.ContainsFunc(s.nodes, p.untracked)) {
-				f.doubt(placeOf(v), "a generic or incomplete interface may tie the two methods together")
-			}
-		case family(s.Lang) == "typescript" && v.Kind != graph.EnumMember && s.Kind != graph.EnumMember &&
-			slices.ContainsFunc(s.nodes, func(m node) bool {
-				return p.parent[m] != none && p.mayMatch(p.parent[m], parent)
-			}):
-			f.doubt(placeOf(v), "a member of the same name, which may have to match structurally")
+		v := p.vertex[n]
+		if p.parent[n] == none || !sameFamily(v.Lang, s.Lang) {
+			continue
+		}
+		if why := rulesOf(s.Lang).renames.namesakeDoubt(p, n); why != "" {
+			f.doubt(placeOf(v), why)
 		}
 	}
-}
-
-// fields returns the sorted declarations of a type's fields.
-func (g *Graph) fields(n node) (out []string) {
-	for _, m := range g.members(n) {
-		if v := g.vertex[m]; v.Kind == graph.Field {
-			out = append(out, v.Signature)
-		}
-	}
-	slices.Sort(out)
-	return out
-}
-
-// untracked reports whether a method belongs to a Go interface whose implementations ingest does
-// not determine.
-func (g *Graph) untracked(n node) bool {
-	if !g.vertex[n].Has(graph.FlagAbstract) || g.parent[n] == none {
-		return false
-	}
-	_, open := g.memberSet(g.parent[n])
-	return open || strings.Contains(g.vertex[g.parent[n]].Signature, "[") ||
-		!slices.ContainsFunc(g.in[n], func(l edgeRef) bool { return g.edge(l).typ == graph.Overrides })
 }
 
 func (p *planner) step(repo string, sites []Site, format string, args ...any) {

@@ -187,10 +187,11 @@ func (g *Graph) targets(ctx context.Context, f *file) ([]target, error) {
 	}
 	var out []target
 	var external []node
+	importsOnly := rulesOf(f.lang).importsPackages
 	for _, n := range append(slices.Clip(f.symbols), f.node) {
 		for i, e := range g.out[n] {
 			switch to := g.vertex[e.to]; {
-			case e.typ != graph.Imports && (f.lang == "go" || to == nil || !uses(g.vertex[n], e.typ)):
+			case e.typ != graph.Imports && (importsOnly || to == nil || !uses(g.vertex[n], e.typ)):
 			case to == nil:
 				out, external = append(out, target{"", true, edgeRef{n, int32(i)}}), append(external, e.to)
 			case to.Kind == graph.Package:
@@ -283,7 +284,7 @@ func (g *Graph) pathsOf(t target) []string {
 		return paths
 	}
 	for _, f := range g.fileList {
-		if f.dir == t.name && f.lang == "go" && !f.test {
+		if f.dir == t.name && rulesOf(f.lang).importsPackages && !f.test {
 			paths = append(paths, f.path)
 		}
 	}
@@ -309,7 +310,7 @@ func (g *Graph) dependencySite(ctx context.Context, l edgeRef, name string) (gra
 		return place, nil
 	}
 	if to := g.vertex[e.to]; to != nil {
-		if name = title(to); to.Lang != "go" {
+		if name = title(to); !rulesOf(to.Lang).importsPackages {
 			name, _, _ = strings.Cut(pathParts(to.Path)[strings.Count(to.Path, "/")], ".")
 		}
 	}

@@ -9,53 +9,20 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// reserved lists the names that a definition may not take, by language family. Go's includes the
-// predeclared identifiers, which a definition would shadow.
-var reserved = map[string]string{
-	"go": `_ break case chan const continue default defer else fallthrough for func go goto if import
-		interface map package range return select struct switch type var init main any append bool byte
-		cap clear close comparable complex complex64 complex128 copy delete error false float32 float64
-		imag int int8 int16 int32 int64 iota len make max min new nil panic print println real recover
-		rune string true uint uint8 uint16 uint32 uint64 uintptr`,
-	"typescript": `any arguments await boolean break case catch class const constructor continue
-		debugger default delete do else enum eval export extends false finally for function if implements
-		import in instanceof interface let never new null number object package private protected public
-		return static string super switch symbol this throw true try typeof undefined unknown var void
-		while with yield`,
-	"python": `False None True and as assert async await break class continue def del elif else except
-		finally for from global if import in is lambda nonlocal not or pass raise return try while with
-		yield`,
-	"java": `abstract assert boolean break byte case catch char class const continue default do double
-		else enum extends false final finally float for goto if implements import instanceof int
-		interface long native new null package private protected public return short static super switch
-		synchronized this throw throws transient true try void volatile while`,
-}
-
-// predeclared is where the names that members may have begin in Go's list.
-const predeclared = "init"
-
-func validName(name string, s *Symbol) bool {
-	script := family(s.Lang) == "typescript"
-	if script && strings.HasPrefix(s.Name, "#") != strings.HasPrefix(name, "#") {
-		return false
-	}
-	bare := name
-	if script {
-		bare = strings.TrimPrefix(name, "#")
-	}
-	for i, r := range bare {
-		if !unicode.IsLetter(r) && r != '_' && (i == 0 || !unicode.IsDigit(r)) && (r != '$' || !script) {
+// isIdentifier reports whether a name has only letters, digits, _ and the extra characters.
+func isIdentifier(name, extra string) bool {
+	for i, r := range name {
+		if !unicode.IsLetter(r) && r != '_' && (i == 0 || !unicode.IsDigit(r)) &&
+			!strings.ContainsRune(extra, r) {
 			return false
 		}
 	}
-	words := strings.Fields(reserved[family(s.Lang)])
-	if member := s.Kind == graph.Method || s.Kind == graph.Field; member && s.Lang == "go" {
-		words = words[:slices.Index(words, predeclared)]
-	} else if member && script {
-		words = []string{"constructor"}
-	}
-	return bare != "" && !slices.Contains(words, name)
+	return name != ""
 }
+
+func isListed(word, list string) bool { return slices.Contains(strings.Fields(list), word) }
+
+func isMemberKind(k graph.VertexKind) bool { return k == graph.Method || k == graph.Field }
 
 func (p *planner) planRename() {
 	s := p.subject
@@ -63,17 +30,7 @@ func (p *planner) planRename() {
 		p.findClashes(n, p.fileOf(p.vertex[n]), p.to)
 		p.checkRenamable(n)
 	}
-	if s.Lang == "go" && s.Has(graph.FlagExported) && !unicode.IsUpper([]rune(p.to)[0]) {
-		home := p.fileOf(s.Vertex).pkg
-		if len(p.abroad) > 0 || slices.ContainsFunc(p.home, func(site Site) bool {
-			return p.files[site.Path].pkg != home
-		}) {
-			p.block("%s would not be exported, but other packages use %s", p.to, s.Name)
-		}
-	}
-	if s.Lang == "java" && typeKinds.Has(s.Kind) && path.Base(s.Path) == s.Name+".java" {
-		p.doubt("the file must be renamed too")
-	}
+	rulesOf(s.Lang).renames.checkRename(p)
 	definitions, uses := p.split()
 	if len(definitions) == 0 && len(p.Blockers) == 0 {
 		p.block("the name of the definition was not found at %s:%d", s.Path, s.Span.Line)
@@ -90,20 +47,17 @@ func (p *planner) doubt(why string) {
 
 // checkRenamable finds names that something other than a reference depends on.
 func (p *planner) checkRenamable(n node) {
-	v, parent := p.vertex[n], p.parent[n]
-	switch {
+	switch v := p.vertex[n]; {
 	case v.Kind == graph.Constructor && !typeKinds.Has(p.subject.Kind), v.Name == "default",
-		v.Kind == graph.Function && (v.Name == "main" || v.Name == "init" && v.Lang == "go"),
-		v.Kind == graph.Method && protocolMethod(v):
-		p.block("the language or its library depends on the name %s", v.Name)
-	case v.Lang == "go" && v.Kind == graph.Field && !typeKinds.Has(p.subject.Kind) &&
-		(!strings.HasPrefix(v.Signature, v.Name+" ") || strings.HasPrefix(v.Signature, v.Name+" `")):
-		p.block("an embedded field has the name of its type; rename the type")
-	case v.Lang != "go" && parent != none && p.calledFromOutside(n):
-		p.doubt("its type inherits from outside the repository, and may have to keep the name")
-	case v.Lang == "go" && v.Kind == graph.Method && p.uncalled(n) && p.thirdParty:
-		p.doubt("nothing calls it, so it may implement an interface of a dependency")
+		v.Kind == graph.Function && v.Name == "main", v.Kind == graph.Method && protocolMethod(v):
+		p.blockFixedName(v)
+	default:
+		rulesOf(v.Lang).renames.checkDefinition(p, n)
 	}
+}
+
+func (p *planner) blockFixedName(v *graph.Vertex) {
+	p.block("the language or its library depends on the name %s", v.Name)
 }
 
 // findClashes blocks the plan if the scope of n, or that of a file, already has a name.
@@ -122,7 +76,7 @@ func (p *planner) findClashes(n node, f *file, name string) {
 		return
 	}
 	for _, other := range p.fileList {
-		if other != f && (f.lang != "go" && f.lang != "java" || other.dir != f.dir) {
+		if other != f && (!rulesOf(f.lang).directoryScope || other.dir != f.dir) {
 			continue
 		}
 		for _, m := range other.symbols {
@@ -207,7 +161,7 @@ func (p *planner) planMove() {
 		p.block("%s is a member; move its type %s", s.Name, p.vertex[p.parent[p.node]].Name)
 	case target == from || target.path == from.dir:
 		p.block("%s is already in %s", s.Name, to)
-	case family(target.lang) != family(s.Lang):
+	case !canMove(s.Lang, target.lang):
 		p.block("%s is not written in %s", to, s.Lang)
 	default:
 		p.findClashes(p.node, target, s.Name)
@@ -215,7 +169,7 @@ func (p *planner) planMove() {
 	moved := append(p.members(p.node), p.node)
 	definitions, uses := p.split()
 	uses = slices.DeleteFunc(uses, func(site Site) bool { return slices.Contains(moved, site.holder) })
-	if (s.Lang == "go" || s.Lang == "java") && target.dir == from.dir {
+	if rulesOf(s.Lang).directoryScope && target.dir == from.dir {
 		p.abroad, p.Uncertain = nil, nil
 		p.step(p.rev.Name, definitions, "Move %s to %s; its users are not affected", s.Name, to)
 		return
@@ -280,7 +234,7 @@ func (p *planner) checkMoveCycle(to string, needs map[string]bool, uses []Site) 
 			continue
 		}
 		cycle := c.names[a.from] + " -> " + strings.Join(c.route(a.to, a.from), " -> ")
-		if p.subject.Lang == "go" {
+		if rulesOf(p.subject.Lang).importsPackages {
 			p.block("the move creates the import cycle %s", cycle)
 		} else {
 			p.raise(highRisk, "the move creates the cycle %s", cycle)

@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -70,133 +69,13 @@ func (d declaration) items(angles bool) (out []declaration) {
 // after returns what follows the first occurrence of a name outside of brackets.
 func (d declaration) after(name string) declaration { return d[d.index(name, false)+1:] }
 
-// namesParameter reports whether an item of a Go parameter list has both a name and a type.
-func (d declaration) namesParameter() bool {
-	if len(d) < 2 || !isName(d[0]) ||
-		slices.Contains([]string{"chan", "func", "map", "struct", "interface"}, d[0]) {
-		return false
-	}
-	if d[1] == "[" {
-		_, rest := d[1:].group()
-		return len(rest) > 0
-	}
-	return d[1] != "." || d.at(2) == "."
-}
-
-// goParameters returns the types of a parameter list.
-func (d declaration) goParameters(depth int) []string {
-	items := d.items(false)
-	named := slices.ContainsFunc(items, declaration.namesParameter)
-	types := make([]string, len(items)+1)
-	for i, item := range slices.Backward(items) {
-		switch {
-		case !named:
-			types[i] = item.goType(depth)
-		case len(item) > 1:
-			types[i] = item[1:].goType(depth)
-		default:
-			types[i] = types[i+1]
-		}
-	}
-	return types[:len(items)]
-}
-
-// goType spells a Go type without parameter names and with one spelling for builtin aliases.
-func (d declaration) goType(depth int) string {
-	const deepest = 32
-	var out []string
-	for len(d) > 0 {
-		t := d[0]
-		switch {
-		case t == "(" && depth < deepest:
-			var list declaration
-			list, d = d.group()
-			types := list.goParameters(depth + 1)
-			if t = strings.Join(types, " , "); len(types) != 1 || declaration(out).at(len(out)-1) == "func" {
-				t = "( " + t + " )"
-			}
-			out = append(out, t)
-			continue
-		case t == "interface" && d.at(1) == "{" && d.at(2) == "}":
-			t, d = "any", d[2:]
-		case t == "byte":
-			t = "uint8"
-		case t == "rune":
-			t = "int32"
-		}
-		out, d = append(out, t), d[1:]
-	}
-	return strings.Join(out, " ")
-}
-
-// goShape is the part of a Go declaration that its users depend on.
-type goShape struct {
-	pointer bool // the receiver is one
-	typ     string
-	value   string
-}
-
-func goShapeOf(v *graph.Vertex, d declaration) (s goShape) {
-	var typeParameters declaration
-	if d.at(0) == "func" && d.at(1) == "(" {
-		var receiver declaration
-		receiver, d = d[1:].group()
-		if s.pointer = slices.Contains(receiver, "*"); slices.Contains(receiver, "[") {
-			typeParameters, _ = receiver[slices.Index(receiver, "["):].group()
-		}
-	}
-	d = slices.Clone(d.after(v.Name))
-	for d.at(0) == "," && len(d) > 1 { // further names of the same declaration
-		d = d[2:]
-	}
-	if list, _ := d.group(); d.at(0) == "[" && (graph.CallableKinds | typeKinds).Has(v.Kind) &&
-		slices.ContainsFunc(list.items(false), declaration.namesParameter) {
-		typeParameters = list
-	}
-	numbers := map[string]string{}
-	for i, item := range typeParameters.items(false) {
-		numbers[item.at(0)] = "$" + strconv.Itoa(i)
-	}
-	for i, t := range d {
-		if number, ok := numbers[t]; ok {
-			d[i] = number
-		}
-	}
-	if i := d.index("=", false); i >= 0 && !typeKinds.Has(v.Kind) {
-		d, s.value = d[:i], strings.Join(d[i+1:], " ")
-	}
-	if last := d.at(len(d) - 1); v.Kind == graph.Field && last != "" &&
-		strings.ContainsAny(last[:1], "`\"") {
-		d = d[:len(d)-1] // a tag
-	}
-	if v.Kind.Callable() {
-		if i := slices.Index(d, "("); i >= 0 {
-			d = slices.Insert(d, i, "func")
-		}
-	}
-	s.typ = strings.TrimPrefix(d.goType(0), "= ")
-	return s
-}
-
-// withoutBody cuts the definition of a Go function at its body.
-func (d declaration) withoutBody() declaration {
-	depth := 0
-	for i, t := range d {
-		if depth == 0 && t == "{" && d.at(i-1) != "struct" && d.at(i-1) != "interface" {
-			return d[:i]
-		}
-		depth += d.nesting(i, false)
-	}
-	return d
-}
-
-// parameter is a parameter in a language other than Go.
+// parameter is a parameter.
 type parameter struct {
 	name, typ string
 	optional  bool
 }
 
-// parameters splits the signature of a callable in a language other than Go.
+// parameters splits the signature of a callable.
 func (d declaration) parameters(v *graph.Vertex) (list []parameter, result string) {
 	if slices.Contains(d, v.Name) {
 		d = d[slices.Index(d, v.Name)+1:]
@@ -206,8 +85,9 @@ func (d declaration) parameters(v *graph.Vertex) (list []parameter, result strin
 		return nil, strings.Join(d, " ")
 	}
 	inside, rest := d[open:].group()
+	rules := rulesOf(v.Lang)
 	for _, item := range inside.items(true) {
-		p := parameter{optional: item.at(0) == "." || v.Lang == "python" &&
+		p := parameter{optional: item.at(0) == "." || rules.keywordArguments &&
 			(item.at(0) == "*" || item.at(0) == "/")}
 		if i := item.index("=", true); i >= 0 {
 			item, p.optional = item[:i], true
@@ -215,7 +95,7 @@ func (d declaration) parameters(v *graph.Vertex) (list []parameter, result strin
 		switch colon := item.index(":", true); {
 		case colon >= 0 && item.at(colon+1) != ":":
 			item, p.typ = item[:colon], strings.Join(item[colon+1:], " ")
-		case len(item) > 1 && (family(v.Lang) == "java" || family(v.Lang) == "cpp" || v.Lang == "csharp"):
+		case len(item) > 1 && rules.typeBeforeName:
 			item, p.typ = item[len(item)-1:], strings.Join(item[:len(item)-1], " ")
 		}
 		p.name, p.optional = strings.Join(item, ""), p.optional || item.at(len(item)-1) == "?"
@@ -233,20 +113,10 @@ type incompatibility struct {
 
 // compareDeclarations compares two declarations of the same symbol.
 func compareDeclarations(v *graph.Vertex, before, after declaration) incompatibility {
-	switch {
-	case slices.Equal(before, after):
-	case v.Lang == "go":
-		return compareGo(v, goShapeOf(v, before), goShapeOf(v, after))
-	case v.Kind.Callable():
-		return compareCallables(v, before, after)
-	case v.Kind == graph.TypeAlias:
-		return incompatibility{"its definition changed", true}
-	case v.Kind == graph.Field || v.Kind == graph.Variable || v.Kind == graph.Constant:
-		if a, b := before.declaredType(v), after.declaredType(v); a != b && a != "" && b != "" {
-			return incompatibility{reason: "its type changed"}
-		}
+	if slices.Equal(before, after) {
+		return incompatibility{}
 	}
-	return incompatibility{}
+	return rulesOf(v.Lang).declarations.compare(v, before, after)
 }
 
 // declaredType returns the type of a variable or field; empty if it is inferred.
@@ -262,7 +132,7 @@ func (d declaration) declaredType(v *graph.Vertex) string {
 
 // leadingType returns the type that Java, C and their relatives write before a name.
 func (d declaration) leadingType(v *graph.Vertex) string {
-	if f := family(v.Lang); f != "java" && f != "cpp" && f != "csharp" {
+	if !rulesOf(v.Lang).typeBeforeName {
 		return ""
 	}
 	return strings.Join(slices.DeleteFunc(slices.Clone(d[:max(slices.Index(d, v.Name), 0)]),
@@ -272,37 +142,10 @@ func (d declaration) leadingType(v *graph.Vertex) string {
 		}), " ")
 }
 
-// addsVariadic reports whether calls of one Go signature also fit another, because that only gains
-// a variadic parameter or makes its last one variadic.
-func addsVariadic(before, after string) bool {
-	at := strings.LastIndex(after, ". . . ")
-	if at < 0 {
-		return false
-	}
-	bare := strings.NewReplacer("(", "", ")", "", ",", "", " ", "").Replace
-	head, rest := bare(after[:at]), bare(after[at+len(". . . "):])
-	results, ok := strings.CutPrefix(bare(before), head)
-	return ok && strings.HasSuffix(rest, results) && !strings.Contains(results, "...")
-}
-
-func compareGo(v *graph.Vertex, a, b goShape) incompatibility {
-	switch {
-	case v.Kind == graph.Variable && (a.typ == "" || b.typ == ""): // inferred
-	case a.typ != b.typ && v.Kind.Callable():
-		return incompatibility{"its signature changed", addsVariadic(a.typ, b.typ)}
-	case a.typ != b.typ:
-		return incompatibility{reason: "its type changed"}
-	case b.pointer && !a.pointer:
-		return incompatibility{"it now needs a pointer receiver", true}
-	case v.Kind == graph.Constant && a.value != b.value:
-		return incompatibility{"its value changed", true}
-	}
-	return incompatibility{}
-}
-
 func compareCallables(v *graph.Vertex, before, after declaration) incompatibility {
 	old, oldResult := before.parameters(v)
 	now, result := after.parameters(v)
+	rules := rulesOf(v.Lang)
 	for i := range max(len(old), len(now)) {
 		switch {
 		case i >= len(now):
@@ -312,8 +155,8 @@ func compareCallables(v *graph.Vertex, before, after declaration) incompatibilit
 		case i >= len(old):
 		case old[i].typ != now[i].typ && old[i].typ != "" && now[i].typ != "":
 			return incompatibility{"the type of parameter " + old[i].name + " changed",
-				v.Lang == "python" || strings.Contains(now[i].typ, old[i].typ)}
-		case old[i].name != now[i].name && v.Lang == "python" && isName(old[i].name):
+				rules.advisoryTypes || strings.Contains(now[i].typ, old[i].typ)}
+		case old[i].name != now[i].name && rules.keywordArguments && isName(old[i].name):
 			return incompatibility{"parameter " + old[i].name + " is now " + now[i].name, true}
 		}
 	}

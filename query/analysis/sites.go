@@ -70,7 +70,8 @@ type claim struct {
 type fileScan struct {
 	*finder
 	file     *file
-	tokens   []token // without comments
+	rules    *language // of the file
+	tokens   []token   // without comments
 	comments []token
 	open     []int // by token: the enclosing bracket, or -1
 	claims   map[[2]uint32]claim
@@ -101,7 +102,7 @@ func (f *finder) find(ctx context.Context) error {
 	}
 	for _, file := range f.fileList {
 		language, hides := f.hidesCode(file)
-		if language != family(s.Lang) && s.Lang != "protobuf" {
+		if !sameFamily(language, s.Lang) && !rulesOf(s.Lang).usedEverywhere {
 			continue
 		}
 		text, ok, err := f.source(ctx, file)
@@ -115,9 +116,7 @@ func (f *finder) find(ctx context.Context) error {
 				f.rev.Name)
 			f.plan.unverified = true
 			f.sitesOfEdges(file)
-		case ok && (strings.Contains(text, s.Name) || s.Lang == "go" && s.newName != "" && !s.member &&
-			f.Graph == s.graph && file.dir == s.graph.fileOf(s.Vertex).dir &&
-			strings.Contains(text, s.newName)): // an import there may have the new name
+		case ok && (strings.Contains(text, s.Name) || f.mayImportNewName(file, text)):
 			sum := sha256.Sum256([]byte(text))
 			f.plan.Files = append(f.plan.Files,
 				FileDigest{f.rev.Name, file.path, hex.EncodeToString(sum[:])})
@@ -134,6 +133,14 @@ func (f *finder) find(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// mayImportNewName reports whether a file of the subject's package may have an import that clashes
+// with the new name.
+func (f *finder) mayImportNewName(file *file, text string) bool {
+	s := f.subject
+	return rulesOf(s.Lang).importsPackages && s.newName != "" && !s.member && f.Graph == s.graph &&
+		file.dir == s.graph.fileOf(s.Vertex).dir && strings.Contains(text, s.newName)
 }
 
 func (f *finder) doubt(p graph.Place, why string) {
@@ -161,8 +168,8 @@ func (f *finder) sitesOfEdges(file *file) {
 }
 
 func (f *finder) scanFile(file *file, text string) {
-	x := &fileScan{finder: f, file: file, claims: map[[2]uint32]claim{}, capped: map[node]bool{},
-		shadowed: map[node]bool{}}
+	x := &fileScan{finder: f, file: file, rules: rulesOf(file.lang), claims: map[[2]uint32]claim{},
+		capped: map[node]bool{}, shadowed: map[node]bool{}}
 	x.tokenize(text)
 	x.claimEdges()
 	x.claimDefinitions()
@@ -172,7 +179,7 @@ func (f *finder) scanFile(file *file, text string) {
 		switch {
 		case t.text == name:
 			x.classify(i, t)
-		case t.kind == tokenString && file.lang != "go" && strings.Contains(t.text, name):
+		case t.kind == tokenString && !x.rules.staticNames && strings.Contains(t.text, name):
 			t.words(func(w token) {
 				if w.text == name {
 					x.classify(i, w)
@@ -181,10 +188,8 @@ func (f *finder) scanFile(file *file, text string) {
 		}
 	}
 	for _, c := range x.comments {
-		if strings.HasPrefix(c.text, "//go:linkname") || strings.HasPrefix(c.text, "//export") {
-			if slices.Contains(spelling(c.text[2:], "go"), name) {
-				f.doubt(graph.Place{Path: file.path, Line: c.line, Column: c.column}, "a compiler directive")
-			}
+		if directiveNames(c.text, name) {
+			f.doubt(graph.Place{Path: file.path, Line: c.line, Column: c.column}, "a compiler directive")
 		}
 	}
 	if f.subject.newName != "" {
@@ -221,7 +226,7 @@ func (x *fileScan) at(i int) string {
 
 // is reports whether a token is one of the words of a list.
 func (x *fileScan) is(i int, words string) bool {
-	return slices.Contains(strings.Fields(words), x.at(i))
+	return isListed(x.at(i), words)
 }
 
 // selected reports whether a token follows a dot, other than that of a spread.
@@ -325,8 +330,7 @@ func (x *fileScan) classify(i int, t token) {
 		site.Evidence, site.role = "definition", roleDefinition
 	case c.ours && c.weak:
 		v, site.Evidence = uncertain, resolvedByHeuristic
-	case c.ours && family(x.file.lang) == "typescript" && !s.member && !x.bound && !x.selected(i) &&
-		s.Has(graph.FlagExported) && !strings.HasSuffix(s.Path, ".d.ts"):
+	case c.ours && x.rules.scopes.lacksImport(x, i):
 		v, site.Evidence = uncertain, "the import that binds this name was not found"
 	case c.ours:
 		site.Evidence = x.shortName(site.holder) + " " + verb(c.typ) + " it"
@@ -336,17 +340,13 @@ func (x *fileScan) classify(i int, t token) {
 	case c.other:
 		return
 	case t.kind == tokenString:
-		v, site.Evidence = x.inString(i)
-	case x.file.lang == "go":
-		v, site.Evidence = x.inGo(i)
-	case family(x.file.lang) == "typescript":
-		v, site.Evidence = x.inScript(i)
+		v, site.Evidence = x.rules.scopes.classifyString(x, i)
 	default:
-		v, site.Evidence = x.inOther(i)
+		v, site.Evidence = x.rules.scopes.classifyWord(x, i)
 	}
 	if site.Replacement = s.newName; v == related && s.newName != "" && t.kind == tokenWord &&
-		family(x.file.lang) == "typescript" && !c.definition {
-		if site.Replacement = x.scriptReplacement(i); site.Replacement == "" {
+		!c.definition {
+		if site.Replacement = x.rules.scopes.replacement(x, i); site.Replacement == "" {
 			v, site.Evidence = uncertain, "may be a shorthand property"
 		}
 	}
@@ -364,7 +364,7 @@ func (x *fileScan) findCaptures(sites []Site) {
 	if s.member {
 		return
 	}
-	bare, sameScope := map[node]bool{}, x.file.lang == "go" && x.inHomePackage()
+	bare, sameScope := map[node]bool{}, x.rules.importsPackages && x.inHomePackage()
 	for i, t := range x.tokens {
 		if t.text == s.Name && !x.selected(i) && slices.ContainsFunc(sites, func(s Site) bool {
 			return s.Line == t.line && s.Column == t.column

@@ -68,10 +68,10 @@ func (g *Graph) hidesCode(f *file) (language string, hides bool) {
 	case "vendored", "symbolic link", "minified":
 		return "", false
 	}
-	for _, host := range []string{"go", "python", "typescript", "java", "cpp"} {
+	for _, host := range hostLanguages {
 		if f.lang == "" && graph.FamiliesCalledBy(f.path)&graph.FamilyOf(host) != 0 {
 			return host, true
 		}
 	}
-	return family(f.lang), v.Status == graph.StatusSkipped && f.lang != ""
+	return f.lang, v.Status == graph.StatusSkipped && f.lang != ""
 }

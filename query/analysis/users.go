@@ -174,7 +174,7 @@ func (g *Graph) foreignUsers(ctx context.Context, nodes []node) ([]Usage, error)
 			repos[d.from.Repo] = true
 		}
 		links = append(links, slices.DeleteFunc(byName, func(l foreignLink) bool {
-			return !repos[l.from.Repo] || family(l.from.Lang) != family(g.vertex[l.target].Lang)
+			return !repos[l.from.Repo] || !sameFamily(l.from.Lang, g.vertex[l.target].Lang)
 		})...)
 	}
 	if err != nil {
