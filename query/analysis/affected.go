@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Affected is a symbol or test that depends on a change.
@@ -288,8 +289,8 @@ func (m *impact) results(ctx context.Context, old *Graph) (symbols, tests []Affe
 			tests = append(tests, a)
 		}
 	}
-	slices.SortStableFunc(symbols, func(a, b Affected) int { return a.Depth - b.Depth })
-	slices.SortStableFunc(tests, func(a, b Affected) int { return bySymbol(a.Symbol, b.Symbol) })
+	coldsort.SortStableFunc(symbols, func(a, b Affected) int { return a.Depth - b.Depth })
+	coldsort.SortStableFunc(tests, func(a, b Affected) int { return bySymbol(a.Symbol, b.Symbol) })
 	return symbols, tests, err
 }
 
@@ -311,7 +312,7 @@ func (m *impact) otherRepositories(ctx context.Context, old *Graph) (out []Affec
 		}
 	}
 	links, err := old.foreignLinks(ctx, exported)
-	slices.SortStableFunc(links, func(a, b foreignLink) int {
+	coldsort.SortStableFunc(links, func(a, b foreignLink) int {
 		return depths[a.target] - depths[b.target]
 	})
 	seen := map[graph.VertexID]bool{}

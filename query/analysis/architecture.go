@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Package describes a directory of source files.
@@ -40,10 +42,10 @@ func (s *Session) Architecture(ctx context.Context, scope Scope, depth int) (
 		packages[a.to].FanIn++
 		dependencies = append(dependencies, c.dependency(a))
 	}
-	slices.SortFunc(packages, func(a, b Package) int {
+	coldsort.SortFunc(packages, func(a, b Package) int {
 		return cmp.Or(a.Community-b.Community, strings.Compare(a.Path, b.Path))
 	})
-	slices.SortStableFunc(dependencies, func(a, b Dependency) int {
+	coldsort.SortStableFunc(dependencies, func(a, b Dependency) int {
 		return b.References - a.References
 	})
 	return packages, dependencies, s.live(ctx)

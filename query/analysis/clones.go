@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // CloneRequest asks for duplicated code. Zero values mean the defaults.
@@ -78,7 +79,7 @@ func (s *Session) Clones(ctx context.Context, req CloneRequest) ([]CloneGroup, e
 			add(nodes, similarity, false)
 		})
 	}
-	slices.SortStableFunc(out, func(a, b CloneGroup) int {
+	coldsort.SortStableFunc(out, func(a, b CloneGroup) int {
 		return b.DuplicatedLines - a.DuplicatedLines
 	})
 	return out, err

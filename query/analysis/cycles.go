@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Cycle is a strongly connected component.
@@ -35,7 +37,7 @@ func (s *Session) Cycles(ctx context.Context, scope Scope, level Level) ([]Cycle
 		}
 		out = append(out, cycle)
 	}
-	slices.SortStableFunc(out, func(a, b Cycle) int { return len(b.Members) - len(a.Members) })
+	coldsort.SortStableFunc(out, func(a, b Cycle) int { return len(b.Members) - len(a.Members) })
 	return out, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -115,7 +116,7 @@ func (c *comparison) findChanges(ctx context.Context) error {
 			add(c.head, n, change)
 		}
 	}
-	slices.SortStableFunc(c.changes, func(a, b SymbolChange) int {
+	coldsort.SortStableFunc(c.changes, func(a, b SymbolChange) int {
 		return bySymbol(a.Symbol, b.Symbol)
 	})
 	return c.head.session.charge(len(c.changes) * (vertexBytes + nodeBytes))
@@ -265,7 +266,7 @@ func (c *comparison) edgeChanges(ctx context.Context) (all []EdgeChange, err err
 		}
 		all = append(all, out...)
 	}
-	slices.SortStableFunc(all, func(a, b EdgeChange) int {
+	coldsort.SortStableFunc(all, func(a, b EdgeChange) int {
 		return cmp.Or(byPlace(a.Site, b.Site), cmp.Compare(a.Type, b.Type), strings.Compare(a.To, b.To))
 	})
 	return all, nil

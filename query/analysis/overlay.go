@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/changeset"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
@@ -46,7 +47,7 @@ func (g *Graph) apply(files []ChangedFile) (*comparison, error) {
 		return nil, err
 	}
 	o.remove(g, c.edited)
-	for _, f := range slices.SortedFunc(slices.Values(files), func(a, b ChangedFile) int {
+	for _, f := range coldsort.SortedFunc(slices.Values(files), func(a, b ChangedFile) int {
 		return byPlace(graph.Place{Path: a.Path}, graph.Place{Path: b.Path})
 	}) {
 		facts, err := changeset.Decode(f.Facts)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
@@ -347,7 +348,7 @@ func (p *planner) doubtNamesakes(f *finder) {
 }
 
 func (p *planner) step(repo string, sites []Site, format string, args ...any) {
-	slices.SortStableFunc(sites, func(a, b Site) int { return byPlace(a.Place, b.Place) })
+	coldsort.SortStableFunc(sites, func(a, b Site) int { return byPlace(a.Place, b.Place) })
 	p.Steps = append(p.Steps, Step{repo, fmt.Sprintf(format, args...), sites})
 }
 

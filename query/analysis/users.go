@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 )
@@ -70,7 +71,7 @@ func (g *Graph) foreignLinks(ctx context.Context, nodes []node) ([]foreignLink, 
 		}
 		return len(nodes) + position[l.target]
 	}
-	slices.SortStableFunc(out, func(a, b foreignLink) int { return rank(a) - rank(b) })
+	coldsort.SortStableFunc(out, func(a, b foreignLink) int { return rank(a) - rank(b) })
 	return g.fetchUsers(ctx, out)
 }
 
@@ -140,7 +141,7 @@ func (g *Graph) fetchUsers(ctx context.Context, links []foreignLink) ([]foreignL
 	links = slices.DeleteFunc(links, func(l foreignLink) bool {
 		return l.from.Repo == g.rev.Repo || l.from.Path == ""
 	})
-	slices.SortStableFunc(links, func(a, b foreignLink) int { return bySymbol(a.from, b.from) })
+	coldsort.SortStableFunc(links, func(a, b foreignLink) int { return bySymbol(a.from, b.from) })
 	return links, g.session.complete()
 }
 
@@ -220,7 +221,7 @@ func distinctUsages(list []Usage) []Usage {
 		}
 		return cmp.Or(strings.Compare(a.Symbol.RepoName, b.Symbol.RepoName), byPlace(a.Site, b.Site))
 	}
-	slices.SortStableFunc(list, compare)
+	coldsort.SortStableFunc(list, compare)
 	return slices.CompactFunc(list, func(a, b Usage) bool { return compare(a, b) == 0 })
 }
 
