@@ -307,6 +307,8 @@ type importing struct {
 	via  ingestv1.IngestServiceClient
 	open *ingestv1.OpenResponse
 	seq  map[uint64]uint64
+
+	renewed time.Time
 }
 
 func openRequest(repo, revision, holder string) *ingestv1.OpenRequest {
@@ -321,7 +323,8 @@ func begin(n *testNode, repo, revision string) *importing {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	return &importing{t: n.t, via: n.ingest(), open: resp, seq: map[uint64]uint64{}}
+	return &importing{t: n.t, via: n.ingest(), open: resp, seq: map[uint64]uint64{},
+		renewed: time.Now()}
 }
 
 // hold renews the lease of an import that stays open for long, until release is called.
@@ -370,6 +373,11 @@ func (im *importing) batch(s *ingestv1.Shard, rows []graph.Row) *graph.Batch {
 
 // send writes a batch and returns its log index.
 func (im *importing) send(s *ingestv1.Shard, b *graph.Batch) (uint64, error) {
+	if time.Since(im.renewed) > time.Second { // a large import outlasts its lease on a busy machine
+		im.renewed = time.Now()
+		_, _ = im.via.Renew(call(im.t), &ingestv1.RenewRequest{ImportId: im.open.GetImportId(),
+			Attempt: im.open.GetAttempt()}) // the write reports an import that has ended
+	}
 	resp, err := im.via.Write(call(im.t), &ingestv1.WriteRequest{ShardId: s.GetId(),
 		Epoch: s.GetEpoch(), Batch: b.Encode()})
 	return resp.GetLogIndex(), told(err)

@@ -85,16 +85,17 @@ func TestRolledBackVolumes(t *testing.T) {
 		nodes[i] = nodes[i].again(seeds...)
 	}
 	ready(t, nodes[:2]...)
-	eventually.Nil(t, "the new history has a higher term and a longer log", func() error {
+	// Raft cannot tell two entries with one index and term apart, so the term must rise first.
+	eventually.Nil(t, "the new history has a higher term", func() error {
 		_, _ = nodes[0].admin().TransferLeader(call(t), &adminv1.TransferLeaderRequest{AllShards: true})
-		for range 5 {
-			nodes[0].mustMutate(newTxn(0, createVertex("B", 1)))
-		}
 		if now := nodes[0].groups.Get(1).Term(); now <= term {
 			return fmt.Errorf("term %d", now)
 		}
 		return nil
 	})
+	for range 5 {
+		nodes[0].mustMutate(newTxn(0, createVertex("B", 1)))
+	}
 
 	witness = witness.again(seeds...)
 	eventually.Nil(t, "the conflict is reported", func() error {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io/fs"
@@ -146,7 +147,12 @@ func TestCorruptTableIsRepaired(t *testing.T) {
 func TestRule5_3DamagedLogRecord(t *testing.T) {
 	t.Parallel()
 	damage(t, nil, func(n *testNode) {
-		flipAt(t, segments(t, n)[0], 40_000) // far behind the beginning, far before the end
+		name := segments(t, n)[0]
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		flipAt(t, name, int64(len(bytes.TrimRight(data, "\x00")))/2) // the file is preallocated
 	})
 }
 
