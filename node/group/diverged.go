@@ -22,11 +22,13 @@ func (c Corruption) Diverged() bool {
 func (l fencedLog) checkTruncation(from, to uint64) error {
 	first, err := l.LogStore.FirstIndex()
 	last, lastErr := l.LogStore.LastIndex()
-	r := l.fence.group.Load()
-	if err != nil || lastErr != nil || r == nil || from <= first || to < last {
+	if err != nil || lastErr != nil || from <= first || to < last {
 		return nil // a compaction, or a failure that the deletion will meet too
 	}
-	committed := max(r.CommitIndex(), l.fence.committed)
+	committed := l.fence.committed
+	if r := l.fence.group.Load(); r != nil { // a leader can call before raft.NewRaft has returned
+		committed = max(committed, r.CommitIndex())
+	}
 	if from > committed {
 		return nil
 	}
