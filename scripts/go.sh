@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# usage: scripts/go.sh build|test|run|vet|list [-tags TAG,...] [ARG...]
+# usage: scripts/go.sh build|test|run|vet|list|flags [-tags TAG,...] [ARG...]
 # Runs go with the flags of the released binaries, plus the given tags. Binaries and tests then share
 # compiled packages, and tests run the code that ships. No flag makes the C grammars compile again.
+# "flags" prints them in the form of GOFLAGS, for tools that call go themselves.
 # If TEST_EVENTS names a directory, the result and time of each test are recorded there.
 set -euo pipefail
 
-command=${1:?build, test, run, vet or list}
+command=${1:?build, test, run, vet, list or flags}
 shift
 
 # These leave out gRPC's trace pages with 5 MB of templates, a second zstd, and the HTTP/2 of
@@ -28,6 +29,10 @@ cold=(github.com/{gogo,miekg,getsentry,go-jose,coreos,spf13,reeflective,modelcon
 gcflags=()
 for module in "${cold[@]}"; do gcflags+=("-gcflags=$module/...=-l"); done
 
+if [[ $command == flags ]]; then
+	echo "-tags=$tags ${gcflags[*]}"
+	exit
+fi
 if [[ $command == test && -n ${TEST_EVENTS:-} && " $* " != *' -c '* ]]; then
 	format=standard-quiet
 	[[ " $* " != *' -v '* ]] || format=standard-verbose

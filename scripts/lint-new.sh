@@ -41,6 +41,8 @@ done <<<"$added"
 
 # A shared cache has the paths of other checkouts, and generated files there may be gone.
 export GOLANGCI_LINT_CACHE=$PWD/bin/tools/golangci-cache
+GOFLAGS="$(go env GOFLAGS) $(scripts/go.sh flags -tags inputs,chaosroot,compat,embedserver,s3server,e2e,deploy,k8s)"
+export GOFLAGS
 patch=$(mktemp)
 trap 'rm -f "$patch"' EXIT
 status=0
@@ -52,7 +54,6 @@ for module in "${!go_files[@]}"; do
 	printf -- '--- /dev/null\n+++ b/%s\n@@ -0,0 +1 @@\n+\n' "${files[@]#./}" >"$patch"
 	echo "lint-new: ${#files[@]} Go files in module $module"
 	(cd "$module" && "$linter" run --no-config --default standard --allow-serial-runners \
-		--build-tags inputs,chaosroot,compat,embedserver,s3server,e2e,deploy,k8s \
 		--max-issues-per-linter 0 --max-same-issues 0 \
 		--new-from-patch "$patch" --whole-files "${packages[@]}") || status=1
 done
