@@ -93,34 +93,25 @@ func (c *Chooser) For(ctx context.Context, o *queryv1.ReadOptions) (*Read, error
 	return &Read{ViewInfo: view}, err
 }
 
-// At makes the view at a base, a timestamp at which imports had settled on the meta leader when it
-// gave it to one; this node may not have heard of it yet. One that is merely granted is none.
+// At makes a view of the rows that imports had written at a timestamp: an import's base, or that of
+// a read. After a transaction, reads are later than the last import, which is then the view.
 func (c *Chooser) At(ctx context.Context, at graph.Timestamp) (*cluster.ViewInfo, error) {
 	s := c.State.Snapshot()
-	if at > s.Settled() {
-		soon, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
-		got, err := c.State.Wait(soon, func(s *cluster.Snapshot) bool { return s.Settled() >= at })
-		cancel()
-		if err != nil {
-			if got, err = c.current(ctx); err != nil {
-				return nil, err
-			}
-			if at > got.Settled() {
-				return nil, foreign(at)
-			}
-		}
-		s = got
+	if at <= s.Settled() {
+		return s.View(at)
 	}
-	return s.View(at)
-}
-
-// current returns the state of the meta group with everything acknowledged before the call.
-func (c *Chooser) current(ctx context.Context) (*cluster.Snapshot, error) {
-	index, _, err := c.ReadIndex(ctx)
+	index, granted, err := c.ReadIndex(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return c.applied(ctx, index)
+	if s, err = c.applied(ctx, index); err != nil {
+		return nil, err
+	}
+	couldBeRead := s.Transactions() && at <= granted && !at.IsImport()
+	if at > s.Settled() && !couldBeRead {
+		return nil, foreign(at)
+	}
+	return s.View(min(at, s.Settled()))
 }
 
 // minimum returns the timestamp at which this node can read all shards without asking anybody.
