@@ -44,6 +44,7 @@ type Peer struct {
 type BootstrapView struct {
 	Self  Self
 	Peers []Peer // in any order; the node itself may be among them
+	Join  JoinState
 	// Pledged are the members known to have persisted Self.Pledge, by their answers to this
 	// process. It may be lost in a crash.
 	Pledged []string
@@ -112,6 +113,11 @@ func Decide(v BootstrapView) Action {
 	case v.Self.Expect <= 0:
 		return wait("no node of a cluster named %q has been found; check --join, or set "+
 			"--bootstrap-expect on the initial nodes", v.Self.Name)
+	case len(v.Join.Silent) > 0:
+		return wait("no answer from %s, which may belong to an existing cluster; a new one starts "+
+			"only when every --join address has answered", strings.Join(v.Join.Silent, ", "))
+	case v.Self.Expect == 1 && v.Join.OnlySelf: // the others name this node, and will join it
+		return v.asUnfounded(nil)
 	}
 	return v.asUnfounded(peers)
 }

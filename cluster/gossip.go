@@ -63,6 +63,7 @@ type Gossip struct {
 	watchers map[int]func()
 	nextID   int
 	joined   bool
+	join     joinAttempt
 
 	life     sync.Mutex // serialises UpdateMeta, Leave and Close
 	closed   bool
@@ -82,7 +83,8 @@ func OpenGossip(opts GossipOptions) (*Gossip, error) {
 		return nil, err
 	}
 	g := &Gossip{opts: opts, meta: opts.Meta, encoded: encoded, members: map[string]GossipMember{},
-		watchers: map[int]func(){}, changed: make(chan struct{}, 1)}
+		watchers: map[int]func(){}, changed: make(chan struct{}, 1),
+		join: joinAttempt{JoinState: JoinState{Silent: opts.Join}}}
 	conf, err := g.config()
 	if err != nil {
 		return nil, err
@@ -155,14 +157,14 @@ func (g *Gossip) advertised(bound string) string {
 }
 
 // keepJoining asks the nodes of Join for the members they know, often until one has answered,
-// then now and then.
+// and while this node may bootstrap; then now and then.
 func (g *Gossip) keepJoining(ctx context.Context) {
 	const rest = 10
 	tick := time.NewTicker(g.opts.JoinInterval)
 	defer tick.Stop()
 	for n := 0; ; n++ {
-		if joined := g.Joined(); !joined || n%rest == 0 {
-			reached, err := g.list.Join(g.opts.Join)
+		if joined := g.Joined(); !joined || n%rest == 0 || g.mayBootstrap() {
+			reached, err := g.joinAll(ctx)
 			switch {
 			case ctx.Err() != nil:
 				return

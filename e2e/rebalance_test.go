@@ -36,6 +36,9 @@ func newElastic(t *testing.T) managed {
 		Launch: func(node int, cmd *exec.Cmd) error {
 			cmd.Args = append(cmd.Args, fmt.Sprint("--bootstrap-expect=", founders),
 				fmt.Sprint("--locality=region=r,zone=", node%3))
+			if founders == 1 { // it would wait for the others, which start later
+				cmd.Args = append(cmd.Args, "--join=")
+			}
 			founders = 0
 			return cmd.Start()
 		}})

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,7 +43,10 @@ func newSecured(t *testing.T, binary string, founders, nodes int, args ...string
 			if node >= founders {
 				expect = 0
 			}
-			cmd.Args = append(cmd.Args, fmt.Sprint("--bootstrap-expect=", expect))
+			// The founders would wait for every address, and the other nodes start later.
+			join := strings.Split(cmd.Args[slices.Index(cmd.Args, "--join")+1], ",")[:founders]
+			cmd.Args = append(cmd.Args, fmt.Sprint("--bootstrap-expect=", expect),
+				"--join="+strings.Join(join, ","))
 			return cmd.Start()
 		}})
 	if err != nil {

@@ -122,8 +122,12 @@ func (f *founding) self() cluster.Self {
 
 func (f *founding) view() cluster.BootstrapView {
 	v := cluster.BootstrapView{Self: f.self(), NewClusterID: f.fresh}
-	for _, m := range f.node.gossip.Members() {
-		v.Peers = append(v.Peers, m.Peer())
+	if g, ok := f.node.gossip.(*cluster.Gossip); ok {
+		v.Peers, v.Join = g.BootstrapPeers()
+	} else { // a simulation, which has no join addresses
+		for _, m := range f.node.gossip.Members() {
+			v.Peers = append(v.Peers, m.Peer())
+		}
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
