@@ -15,6 +15,9 @@ import (
 // maxLayers bounds a chain of incremental backups.
 const maxLayers = 64
 
+// maxAncestors limits what a restore copies into the meta group.
+const maxAncestors = 10_000
+
 // Manifest describes one backup.
 type Manifest struct {
 	ID           string       `json:"id"`
@@ -23,6 +26,8 @@ type Manifest struct {
 	Repositories []Repository `json:"repositories"`
 	Catalog      []Block      `json:"catalog"`
 	Layers       []Layer      `json:"layers"` // a full layer, then incremental ones
+	// RestoredFrom has the clusters that this one descends from, with the time of each restore.
+	RestoredFrom map[string]graph.Timestamp `json:"restored_from,omitempty"`
 
 	Digest string `json:"-"` // of the stored manifest
 }
@@ -105,6 +110,9 @@ func (m *Manifest) Extensible() bool {
 func (m *Manifest) validate() error {
 	if len(m.Layers) == 0 || len(m.Catalog) == 0 {
 		return errors.New("it has no layers or no catalog")
+	}
+	if len(m.RestoredFrom) > maxAncestors {
+		return errors.New("it names too many earlier clusters")
 	}
 	var since graph.Timestamp
 	imports := map[graph.Timestamp]bool{}

@@ -70,6 +70,9 @@ type Backups struct {
 	// Loading is the restore whose rows the shards may hold in part. Nothing is served meanwhile.
 	Loading BackupRequest `json:"loading,omitzero"`
 	Staged  []byte        `json:"staged,omitempty"` // its catalog so far
+	// RestoredFrom has the clusters that this one descends from, with the time of each restore.
+	// It needs VersionLineage.
+	RestoredFrom map[string]graph.Timestamp `json:"restored_from,omitempty"`
 }
 
 // Running returns the running task, or nil.

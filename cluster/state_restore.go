@@ -1,6 +1,10 @@
 package cluster
 
-import "github.com/codegraphdb/codegraph/graph"
+import (
+	"maps"
+
+	"github.com/codegraphdb/codegraph/graph"
+)
 
 // StageRestore stores a piece of the catalog of the running restore. It must come before any row is
 // loaded: from then on the cluster serves nothing until this backup is restored completely.
@@ -37,6 +41,10 @@ type FinishRestore struct {
 	UpdateBackup
 	Loaded []ShardIndex    `json:"loaded"` // the log index at which each shard is complete
 	At     graph.Timestamp `json:"at"`
+	// Source is the cluster that wrote the backup, and Earlier are those that it descends from.
+	// They need VersionLineage.
+	Source  string                     `json:"source,omitempty"`
+	Earlier map[string]graph.Timestamp `json:"earlier,omitempty"`
 }
 
 // Kind implements Command.
@@ -62,6 +70,11 @@ func (c *FinishRestore) apply(d *data) (any, error) {
 		d.required = raise(d.required, s)
 	}
 	d.backups.Loading, d.backups.Staged = BackupRequest{}, nil
+	if c.Source != "" {
+		d.backups.RestoredFrom = map[string]graph.Timestamp{}
+		maps.Copy(d.backups.RestoredFrom, c.Earlier)
+		d.backups.RestoredFrom[c.Source] = c.At
+	}
 	c.State = TaskDone
 	return c.UpdateBackup.apply(d)
 }

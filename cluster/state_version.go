@@ -33,6 +33,8 @@ const (
 	// Version3 covers every format that the second release lacks. It is not released yet: give each
 	// new format a constant with this value.
 	Version3 Version = 3
+	// VersionLineage records which clusters a restored one descends from.
+	VersionLineage = Version3
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = Version3

@@ -48,7 +48,8 @@ func (t *task) write(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	m := &backup.Manifest{ID: t.Backup, ClusterID: c.state.ClusterID(), Scheduled: t.Keep > 0}
+	m := &backup.Manifest{ID: t.Backup, ClusterID: c.state.ClusterID(), Scheduled: t.Keep > 0,
+		RestoredFrom: c.state.Backups().RestoredFrom}
 	for _, r := range c.view.Revisions() {
 		m.Repositories = append(m.Repositories,
 			backup.Repository{Name: r.Name, Revision: r.Revision.Revision})

@@ -51,8 +51,11 @@ func (t *task) restore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return t.propose(ctx,
-		&cluster.FinishRestore{UpdateBackup: *t.update(cluster.TaskDone), Loaded: loaded})
+	finish := &cluster.FinishRestore{UpdateBackup: *t.update(cluster.TaskDone), Loaded: loaded}
+	if t.state().Version() >= cluster.VersionLineage {
+		finish.Source, finish.Earlier = m.ClusterID, m.RestoredFrom
+	}
+	return t.propose(ctx, finish)
 }
 
 func (t *task) readCatalog(ctx context.Context) (*backup.Manifest, []byte, error) {

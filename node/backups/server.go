@@ -43,7 +43,7 @@ func (s *Service) RestoreBackup(ctx context.Context, req *adminv1.RestoreBackupR
 	if err != nil {
 		return nil, err
 	}
-	m, err := archive.Find(ctx, req.GetBackupId(), graph.Timestamp(req.GetAsOf()))
+	m, err := archive.Choose(ctx, req.GetBackupId(), graph.Timestamp(req.GetAsOf()))
 	if err != nil {
 		return nil, err
 	}

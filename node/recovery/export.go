@@ -60,7 +60,8 @@ func (c *cut) write(ctx context.Context, state *cluster.Snapshot, to *backup.Arc
 		}
 	}
 	m := &backup.Manifest{ID: backup.NewID(time.Now()), ClusterID: state.ClusterID(),
-		Layers: []backup.Layer{layer}}
+		RestoredFrom: state.Backups().RestoredFrom,
+		Layers:       []backup.Layer{layer}}
 	for _, r := range state.Repositories() {
 		m.Repositories = append(m.Repositories,
 			backup.Repository{Name: r.Name, Revision: r.Current().Revision})
