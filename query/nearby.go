@@ -8,6 +8,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/camel"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/parse"
 	"github.com/codegraphdb/codegraph/query/plan"
 	"github.com/codegraphdb/codegraph/query/read"
@@ -61,7 +62,7 @@ func (c *call) near(ctx context.Context, text string, repo graph.RepoID) []strin
 			return nil
 		}
 	}
-	slices.SortFunc(found, func(a, b nearName) int {
+	coldsort.SortFunc(found, func(a, b nearName) int {
 		return cmp.Or(cmp.Compare(a.distance, b.distance), cmp.Compare(len(a.name), len(b.name)),
 			cmp.Compare(a.name, b.name))
 	})

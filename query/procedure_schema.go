@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/check"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/value"
@@ -204,7 +205,7 @@ func visualization(c *call, p *ProcedureCall) error {
 	}
 	edges := []any{}
 	order := func(a, b [3]string) int { return slices.Compare(a[:], b[:]) }
-	for _, l := range slices.SortedFunc(maps.Keys(links), order) {
+	for _, l := range coldsort.SortedFunc(maps.Keys(links), order) {
 		labels[l[0]], labels[l[2]] = true, true
 		h := graph.MadeHalf(l[1], graph.EdgeID{1}, graph.Properties{"name": l[1]})
 		h.Out = true

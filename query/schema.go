@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/query/ast"
 	"github.com/codegraphdb/codegraph/query/parse"
 )
@@ -119,7 +120,7 @@ func (c *schemaChange) declare(all graph.Catalog, want *graph.IndexDef) (graph.C
 				"there are %d indexes and constraints, which is the limit", len(all))
 		}
 		c.index, all = want, append(all, *want)
-		slices.SortFunc(all, func(a, b graph.IndexDef) int { return strings.Compare(a.Name, b.Name) })
+		coldsort.SortFunc(all, func(a, b graph.IndexDef) int { return strings.Compare(a.Name, b.Name) })
 		return all, nil
 	}
 	old := all[at]

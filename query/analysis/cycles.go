@@ -82,7 +82,7 @@ func (c *condensed) components() (component []int, groups [][]int) {
 			}
 		}
 	}
-	slices.SortFunc(groups, func(a, b []int) int { return a[0] - b[0] })
+	coldsort.SortFunc(groups, func(a, b []int) int { return a[0] - b[0] })
 	return component, groups
 }
 
@@ -112,7 +112,7 @@ func (c *condensed) feedbackArcs(ctx context.Context, members, component []int) 
 			back = append(back, a)
 		}
 	}
-	slices.SortStableFunc(back, func(a, b arc) int { return b.weight - a.weight })
+	coldsort.SortStableFunc(back, func(a, b arc) int { return b.weight - a.weight })
 	for _, a := range back {
 		if err := c.g.session.live(ctx); err != nil {
 			return nil, err

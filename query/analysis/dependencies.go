@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Level is the granularity of dependencies. Values are those of the API.
@@ -102,7 +103,7 @@ func (c *condensed) addArcs(level Level) {
 			byEnds[ends] = a
 		}
 	}
-	c.arcs = slices.SortedFunc(maps.Values(byEnds), func(a, b arc) int {
+	c.arcs = coldsort.SortedFunc(maps.Values(byEnds), func(a, b arc) int {
 		return cmp.Or(a.from-b.from, a.to-b.to)
 	})
 	c.out = make([][]int, len(c.names))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // DefaultHotspots is the number of hotspots that a request gets by default.
@@ -55,7 +56,7 @@ func (s *Session) Hotspots(ctx context.Context, scope Scope, limit int) ([]Hotsp
 			all = append(all, scored{n, score})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b scored) int { return cmp.Compare(b.score, a.score) })
+	coldsort.SortStableFunc(all, func(a, b scored) int { return cmp.Compare(b.score, a.score) })
 	var out []Hotspot
 	for _, h := range all[:min(len(all), cmp.Or(limit, DefaultHotspots))] {
 		u := c.unit[h.node]
