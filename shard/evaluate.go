@@ -270,16 +270,25 @@ func (x *evaluation) endpoint(v graph.Ref) error {
 
 // loose refuses to delete vertices whose edges stay.
 func (x *evaluation) loose() error {
+	if len(x.gone) == 0 {
+		return nil
+	}
+	linked := map[graph.VertexID]bool{} // vertices at which this transaction leaves an edge
+	for row, value := range x.rows {
+		if row[0] == graph.RowHalf && len(value) > 0 {
+			var id graph.VertexID
+			copy(id[:], row[1:])
+			linked[id] = true
+		}
+	}
 	for _, m := range x.gone {
 		v := m.On.Vertex.ID
 		if len(x.rows[string(graph.MadeRowKey(v))]) > 0 {
 			continue // and made again
 		}
 		prefix := graph.VertexPrefix(graph.RowHalf, v)
-		for _, row := range slices.Sorted(maps.Keys(x.rows)) {
-			if hasPrefix([]byte(row), prefix) && len(x.rows[row]) > 0 {
-				x.attached(m, 0)
-			}
+		if linked[v] {
+			x.attached(m, 0)
 		}
 		var last []byte
 		err := x.a.each(prefix, func(key, value []byte) (bool, error) {
