@@ -210,6 +210,10 @@ func (m *Mutation) owned() error {
 	return nil
 }
 
+// IsIndexedProperty reports whether ingested vertices are found by a property, so that it cannot be
+// overridden.
+func IsIndexedProperty(name string) bool { return slices.Contains(foundBy[:], name) }
+
 // foundBy are the properties of ingested vertices that have indexes. These hold what ingest gave: a
 // value laid over it would not be found, and the old one would.
 var foundBy = [...]string{"name", "key", "qualified_name", "path", "repo"}

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -151,6 +152,13 @@ func (x *run) change(of any, c *draft.Change, labels bool) error {
 		if h.Deleted {
 			return deletedBefore()
 		}
+		p, err := h.Read(false)
+		if err == nil && !graph.IsMade(p.Key) {
+			err = dropNoOps(c, h, graph.IsIndexedProperty)
+		}
+		if err != nil {
+			return err
+		}
 		v, err := x.r.Draft.SetVertex(x.ctx, h.ID, c)
 		if err != nil {
 			return read.SourceError(x.ctx, err)
@@ -169,8 +177,31 @@ func (x *run) change(of any, c *draft.Change, labels bool) error {
 	if _, gone := e.Given(); gone {
 		return deletedBefore()
 	}
+	if e.Identity().ID == (graph.EdgeID{}) {
+		if err := dropNoOps(c, e, func(string) bool { return false }); err != nil {
+			return err
+		}
+	}
 	_, err := x.r.Draft.SetEdge(x.ctx, e.Identity(), c)
 	return read.SourceError(x.ctx, err)
+}
+
+// dropNoOps leaves out of a change of an ingested element what would be refused although it changes
+// nothing: removing an absent property, and setting a fixed one to its value. Any other property
+// that is set stays an override, even if it equals what ingest wrote.
+func dropNoOps(c *draft.Change, of interface{ LoadProperty(string) (any, error) },
+	fixed func(name string) bool) (err error) {
+	current := func(name string) any {
+		v, failure := of.LoadProperty(name)
+		err = cmp.Or(err, failure)
+		return v
+	}
+	c.Remove = slices.DeleteFunc(c.Remove, func(name string) bool { return current(name) == nil })
+	maps.DeleteFunc(c.Set, func(name string, v any) bool {
+		text, ok := v.(string)
+		return ok && fixed(name) && current(name) == text
+	})
+	return err
 }
 
 func deletedBefore() error {

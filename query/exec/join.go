@@ -23,6 +23,8 @@ type joinStep struct {
 	writes  int   // Reader.Writes when the table was built
 	repo    string
 	held    int64
+
+	follower joinFollower
 }
 
 func newJoinStep(f flow, op *plan.LabelScan) *joinStep {
@@ -34,7 +36,8 @@ func newJoinStep(f flow, op *plan.LabelScan) *joinStep {
 }
 
 func (s *joinStep) push(b batch) error {
-	if first := !s.started; b.n == 1 && (first || s.writes != s.x.r.Writes) {
+	follows := s.follow()
+	if first := !s.started; b.n == 1 && !follows && (first || s.writes != s.x.r.Writes) {
 		s.started, s.writes, s.table = true, s.x.r.Writes, nil
 		s.stream.asked = false
 		return s.stream.push(b)
@@ -64,8 +67,12 @@ func (s *joinStep) probe(w row) ([]any, error) {
 	}
 	key, ok, err := s.key(s.row, w)
 	switch {
-	case err != nil || !ok:
-		return s.all, err
+	case err != nil:
+		return nil, err
+	case !ok:
+		return s.stillMatching(s.all)
+	case s.follower.entered != nil:
+		return s.stillMatching(s.table[key])
 	case len(s.unkeyed) == 0:
 		return s.table[key], nil
 	}
@@ -94,9 +101,15 @@ func (s *joinStep) build(w row) error {
 			return err
 		}
 	}
-	if s.table != nil && s.writes == s.x.r.Writes && s.repo == value.Key(repo) {
-		return s.x.noteScans(labelSpecs(s.op.Labels, 0))
+	if s.table != nil && s.repo == value.Key(repo) {
+		if err := s.enterChanged(); err != nil {
+			return err
+		}
+		if s.writes == s.x.r.Writes {
+			return s.x.noteScans(labelSpecs(s.op.Labels, 0))
+		}
 	}
+	s.restartFollowing(repo)
 	s.x.r.Release(s.held)
 	s.table, s.all, s.unkeyed, s.held = map[string][]any{}, nil, nil, 0
 	s.writes, s.repo = s.x.r.Writes, value.Key(repo)
@@ -115,15 +128,21 @@ func (t *joinTable) push(b batch) error {
 	w, bytes := make(row, s.x.width), int64(0)
 	for i, v := range b.of(s.op.To) {
 		key, ok, err := s.key(s.own, b.load(w, i))
+		inTable, inAll := s.follower.enter(v, key)
 		switch {
 		case err != nil:
 			return err
+		case inTable:
+			continue
 		case !ok:
 			s.unkeyed = append(s.unkeyed, v)
 		case key != "":
 			s.table[key] = append(s.table[key], v)
 		}
-		s.all, bytes = append(s.all, v), bytes+entryBytes+int64(len(key))
+		if !inAll {
+			s.all = append(s.all, v)
+		}
+		bytes += entryBytes + int64(len(key))
 	}
 	s.held += bytes
 	return s.x.r.Charge(bytes)

@@ -75,6 +75,9 @@ func (s *seekStep) find(v any) ([]*read.Vertex, error) {
 	if err != nil || !s.op.Key || len(found) > 0 && s.op.Labels != nil {
 		return found, err
 	}
+	if value.Equal(v, v) != true { // it has a NaN or a null, and no filter follows
+		return found, nil
+	}
 	if err := s.note(v); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -318,7 +319,7 @@ func (s *mergeStep) merge(w row) error {
 	return nil
 }
 
-// noNulls refuses a pattern with a null property: nothing would ever match it.
+// noNulls refuses a pattern with a null or NaN property: nothing would ever match it.
 func (s *mergeStep) noNulls(w row) error {
 	for _, e := range s.op.Props {
 		v, err := s.x.eval(e, w)
@@ -330,6 +331,10 @@ func (s *mergeStep) noNulls(w row) error {
 			if m[name] == nil {
 				return value.Errorf(value.SemanticError, value.MergeReadOwnWrites,
 					"MERGE cannot match %s: null; omit it, or set it with ON CREATE SET", name)
+			}
+			if f, ok := m[name].(float64); ok && math.IsNaN(f) {
+				return value.Errorf(value.SemanticError, value.MergeReadOwnWrites,
+					"MERGE cannot match %s: NaN, which equals nothing", name)
 			}
 		}
 	}
