@@ -19,6 +19,7 @@ type Meta struct {
 	Version     string `json:"v,omitempty"`
 	Expect      int    `json:"e,omitempty"` // bootstrap-expect
 	Leaving     bool   `json:"l,omitempty"` // the node is saying goodbye; set by Leave
+	DiskFull    bool   `json:"d,omitempty"` // it should lead no group
 
 	MaxClusterVersion uint32 `json:"x,omitempty"` // see Advertised
 }

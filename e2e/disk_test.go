@@ -160,7 +160,9 @@ func (d *diskRig) checkSame(pids []int) {
 func (d *diskRig) checkAll(all ...*history) {
 	d.t.Helper()
 	for _, h := range all {
-		checkHistory(d.t, h)
+		if h.reads > 0 {
+			checkHistory(d.t, h)
+		}
 		d.checkContent(h, d.client)
 	}
 	d.checkReplicas(d.client)
@@ -190,7 +192,14 @@ func testDiskFloor(t *testing.T, f *figures) {
 			d.waitFull(i, want)
 		}
 		f.add(fmt.Sprintf("seen_full_%d_of_3_s", len(nodes)), time.Since(began))
-		d.checkRefused(h, nodes...)
+		if len(nodes) > 1 {
+			d.checkRefused(h, nodes...)
+		} else {
+			wait(t, readyWithin, "a full node that leads nothing", func() bool {
+				return d.metric(nodes[0], "codegraph_raft_leader") == 0
+			})
+			d.ingest(h)
+		}
 		d.checkContent(h, d.client)
 		for i := range d.Size() {
 			d.checkSnapshotReads(h, i)

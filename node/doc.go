@@ -46,6 +46,6 @@
 //	N6  A node whose log or state is gone does not come back under its old name.
 //	N7  After a failed fsync, an apply error or a missed write deadline the process ends.
 //	N8  Every request has a deadline; every queue is bounded.
-//	N9  While the disk is nearly full, batches and new imports are refused; everything else goes on,
-//	    so that truncation and commits can free space.
+//	N9  While the disk is nearly full, writes other than deletions are refused (node/space);
+//	    everything else goes on, so that truncation and commits can free space.
 package node

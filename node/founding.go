@@ -91,7 +91,8 @@ func (n *Node) gossipMeta() cluster.Meta {
 	return cluster.Meta{ClusterName: n.opts.ClusterName, ClusterID: n.clusterID(),
 		ClientAddr: n.advertised(n.servers.clientL), PeerAddr: n.advertised(n.servers.peerL),
 		OpsAddr: n.advertised(n.servers.opsL), Version: n.opts.Version,
-		Expect: n.opts.BootstrapExpect, MaxClusterVersion: uint32(n.supportedVersion())}
+		Expect: n.opts.BootstrapExpect, MaxClusterVersion: uint32(n.supportedVersion()),
+		DiskFull: n.disk.Full()}
 }
 
 func (n *Node) openGossip() (host.Gossip, error) {

@@ -30,6 +30,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/node/settings"
 	"github.com/codegraphdb/codegraph/node/shape"
+	"github.com/codegraphdb/codegraph/node/space"
 	"github.com/codegraphdb/codegraph/node/tracing"
 	"github.com/codegraphdb/codegraph/node/transport"
 	"github.com/codegraphdb/codegraph/node/txns"
@@ -52,6 +53,7 @@ type Node struct {
 	tls     atomic.Pointer[settings.TLS]
 
 	disk     *datadir.Guard
+	space    space.Policy
 	storage  storage
 	trans    *transport.Transport
 	meta     *meta
@@ -151,6 +153,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.disk = datadir.NewGuard(n.dir, settings.DiskFloor, n.logger)
+	n.space = newSpacePolicy(n)
 	if err := n.openStorage(); err != nil {
 		return err
 	}
@@ -373,6 +376,7 @@ func (n *Node) runBalance(ctx context.Context) {
 			return
 		case <-tick.C:
 			if !n.draining.Load() {
+				announceDisk(n)
 				n.groups.Balance(ctx, n.mayLead)
 				n.shedLeadership(ctx)
 			}

@@ -80,15 +80,19 @@ func (n *Node) runPlacement(ctx context.Context) {
 
 // mayLead reports whether leadership should be given to a node.
 func (n *Node) mayLead(node string) bool {
-	return n.alive(node) && n.meta.state.Snapshot().Policy().Role(node) == cluster.RoleActive
+	return n.space.HasRoom(node) && n.meta.state.Snapshot().Policy().Role(node) == cluster.RoleActive
 }
 
-// shedLeadership hands over the groups that a drained or leaving node leads.
+// shedLeadership hands over the groups that a drained, leaving or full node leads.
 func (n *Node) shedLeadership(ctx context.Context) {
 	if n.mayLead(n.id()) {
 		return
 	}
-	for _, d := range n.meta.state.Snapshot().Groups() {
+	snap := n.meta.state.Snapshot()
+	for _, d := range snap.Groups() {
+		if snap.Policy().Role(n.id()) == cluster.RoleActive && !n.space.CanMove(&d) {
+			continue
+		}
 		for _, r := range d.Replicas {
 			if n.leaderGuess(d.ID) != n.id() || !n.mayLead(r.Node) {
 				continue

@@ -39,7 +39,8 @@ func newIngestServer(n *Node) *ingestServer {
 // Open implements IngestService.
 func (s *ingestServer) Open(ctx context.Context, req *ingestv1.OpenRequest) (
 	*ingestv1.OpenResponse, error) {
-	if err := s.node.disk.Check(); err != nil {
+	shards := s.node.meta.state.Snapshot().Map().Shards
+	if err := s.node.space.CheckOpen(shards, req.GetDelete()); err != nil {
 		return nil, err
 	}
 	cmd := &cluster.OpenImport{RepoName: req.GetRepo(), Revision: req.GetRevision(),

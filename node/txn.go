@@ -101,12 +101,8 @@ func (n *Node) transactAt(ctx context.Context, node string, req *peerv1.Transact
 // transactHere takes a step as the leader of a shard. A full disk refuses what makes it fuller.
 func (n *Node) transactHere(ctx context.Context, req *peerv1.TransactRequest) (
 	*peerv1.TransactResponse, error) {
-	switch req.GetStep() {
-	case peerv1.TransactionStep_TRANSACTION_STEP_ONE_PHASE,
-		peerv1.TransactionStep_TRANSACTION_STEP_PREPARE:
-		if err := n.disk.Check(); err != nil {
-			return nil, err
-		}
+	if err := n.space.CheckStep(req); err != nil {
+		return nil, err
 	}
 	return n.txns.Step(ctx, req)
 }

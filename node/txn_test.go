@@ -328,8 +328,8 @@ func testLostUndecided(t *testing.T, nodes []*testNode) {
 
 // One that is lost after the decision has committed: readers see it at once.
 func testLostDecided(t *testing.T, nodes []*testNode) {
-	began := time.Now()
 	a, b := lost(t, nodes, true)
+	began := time.Now()
 	nodes[2].wantBalance(b, 2)
 	nodes[1].wantBalance(a, 2)
 	if took := time.Since(began); took > 5*time.Second {

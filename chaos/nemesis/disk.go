@@ -66,6 +66,8 @@ func stallLeader(n *Nemesis, ctx context.Context) (*Fault, error) {
 // gives up after 3.5 s, and an import that it had a part in may run to its deadline, 8 s.
 const (
 	stallStill = 10 * time.Second
+	// fullStill is the same limit for a full disk.
+	fullStill  = 15 * time.Second
 	stallLeast = 22 * time.Second
 )
 
@@ -115,7 +117,7 @@ func fillLeader(n *Nemesis, ctx context.Context) (*Fault, error) {
 // fill takes all free space of a node's disk. The node may end; it is started again then.
 func (n *Nemesis) fill(name string, node int) *Fault {
 	effect := history.Effect{}
-	return &Fault{Kind: name, Targets: names([]int{node}),
+	return &Fault{Kind: name, Targets: names([]int{node}), Least: fullStill + 2*time.Second,
 		Begin: func(context.Context) (err error) {
 			n.rig.Excuse(node)
 			if effect["filled_bytes"], err = n.rig.Disk(node).Fill(); err != nil {

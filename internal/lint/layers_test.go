@@ -138,6 +138,7 @@ const layers = `
 3 | graph api/... cluster shard node/group < node/integrity
 3 | graph raftlog cluster node/transport node/group < node/metagroup
 3 | graph cluster api/...                 < node/operators
+3 | graph cluster api/...                 < node/space
 3 | graph api api/... backup backup/store cluster shard internal/rowblock node/reads node/views
     < node/backups
 3 | graph backup backup/store cluster raftlog shard node/datadir node/group node/metagroup
@@ -150,7 +151,7 @@ const layers = `
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
-    node/backups node/auth internal/certs node/tracing cluster/jobs < node
+    node/backups node/auth internal/certs node/tracing cluster/jobs node/space < node
 3 | graph api api/... graph/document embed internal/vectorize internal/certs internal/changeset
     < codegraph
 3 | graph cluster embed internal/vectorize < node/embedding
