@@ -61,3 +61,10 @@ func TestChoose(t *testing.T) {
 		})
 	}
 }
+
+func TestEmptyBackupIsNoBase(t *testing.T) {
+	m := upload(t, openIn(t, t.TempDir(), ""), 2, "value")
+	if m.Layers[0].Parts[0].Blocks = nil; m.Extensible() {
+		t.Error("a backup without rows would be extended")
+	}
+}

@@ -100,11 +100,12 @@ func Sum(blocks []Block) (bytes, rows int64) {
 }
 
 // Extensible reports whether the next backup should add a layer to this one. Layers keep superseded
-// versions, so a chain ends when they outweigh the full layer.
+// versions, so a chain ends when they outweigh the full layer. An empty full layer may precede a
+// restore, whose rows keep their old timestamps and would be in no later layer.
 func (m *Manifest) Extensible() bool {
 	_, all := Sum(m.Blocks())
 	_, full := Sum(m.Layers[0].Blocks())
-	return len(m.Layers) < maxLayers && all <= 2*full
+	return full > 0 && len(m.Layers) < maxLayers && all <= 2*full
 }
 
 func (m *Manifest) validate() error {

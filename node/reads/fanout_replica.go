@@ -133,7 +133,7 @@ func (s *Fanout) strongReader(ctx context.Context, d *cluster.Descriptor) (Reade
 func (s *Fanout) AwaitApplied(ctx context.Context, d *cluster.Descriptor, index uint64) error {
 	r, err := s.anyReader(ctx, d, index)
 	if v, own := r.(*shard.View); own {
-		v.Close()
+		_ = v.Close()
 	}
 	return err
 }
