@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Each replacement cluster backs itself up before the restore, as it does under the chart's schedule.
+// Each replacement cluster backs itself up before the restore, as under the chart's schedule.
 func TestBackupOfAReplacementClusterIsSkipped(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -65,19 +65,7 @@ type Node struct {
 	founding *founding
 	metrics  *metrics
 	servers  servers
-	index    *index.Cache
-	models   *embedding.Registry
-	reads    *reads.Router
-	search   *reads.Search
-
-	txns      *txns.Local
-	closed    *closed.Publisher
-	views     *views.Chooser
-	shape     *shape.Keeper
-	integrity *integrity.Keeper
-	queries   *queries.Server
-	backups   *backups.Service
-	tracer    *tracing.Tracer
+	components
 
 	outages  outages
 	lagging  atomic.Pointer[string] // why the replicas are not ready yet; nil before the first check
@@ -87,6 +75,22 @@ type Node struct {
 	fatalErr chan error  // at most one error that ends the process
 	cancel   context.CancelFunc
 	tasks    sync.WaitGroup
+}
+
+// components serve requests from the replicas.
+type components struct {
+	index     *index.Cache
+	models    *embedding.Registry
+	reads     *reads.Router
+	search    *reads.Search
+	txns      *txns.Local
+	closed    *closed.Publisher
+	views     *views.Chooser
+	shape     *shape.Keeper
+	integrity *integrity.Keeper
+	queries   *queries.Server
+	backups   *backups.Service
+	tracer    *tracing.Tracer
 }
 
 // storage is what the replicas of a node share.

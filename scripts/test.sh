@@ -57,7 +57,8 @@ if [[ -n ${LIST:-} ]]; then
 fi
 
 # -count=1: tests that start binaries do not import them, so a cached result could be stale.
-flags=(-count=1 -timeout "${TEST_TIMEOUT:-20m}")
+# -vet=off: make lint runs all of vet. Many packages mostly wait, so one more than cores runs.
+flags=(-count=1 -vet=off -p $(($(nproc) + 1)) -timeout "${TEST_TIMEOUT:-20m}")
 case $suite in
 quick) [[ $# -gt 0 ]] || SKIP=${SKIP:-$DRIFT} ;;
 drift) RUN=${RUN:-$DRIFT} ;;

@@ -94,7 +94,8 @@ func (a *app) restoreCommand() *cobra.Command {
 		}}
 	f := cmd.Flags()
 	f.StringVar(&req.Location, "from", "", locationUsage)
-	f.StringVar(&req.BackupId, "backup", "", "id of the backup (default: the newest of the cluster with data)")
+	f.StringVar(&req.BackupId, "backup", "",
+		"id of the backup (default: the newest of the cluster with data)")
 	f.StringVar(&asOf, "as-of", "", "restore the newest backup taken at or before this time")
 	f.BoolVar(&wait, "wait", false, waitUsage)
 	return cmd

@@ -25,7 +25,8 @@ var built = sync.OnceValues(func() (string, error) {
 	}
 	builtIn = dir
 	path := filepath.Join(dir, "codegraphd")
-	out, err := exec.Command("go", "build", "-o", path, "../../cmd/codegraphd").CombinedOutput()
+	out, err := exec.Command("../../scripts/go.sh", "build", "-o", path,
+		"../../cmd/codegraphd").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, out)
 	}

@@ -16,8 +16,8 @@ func TestPL1ReleaseHasNone(t *testing.T) {
 	}
 	for _, tag := range []string{"", "chaosbug"} {
 		out := filepath.Join(t.TempDir(), "codegraphd")
-		cmd := exec.Command("go", "build", "-ldflags", "-s -w", "-tags", tag, "-o", out,
-			"github.com/codegraphdb/codegraph/cmd/codegraphd")
+		cmd := exec.Command("../../scripts/go.sh", "build", "-tags", tag, "-ldflags", "-s -w",
+			"-o", out, "github.com/codegraphdb/codegraph/cmd/codegraphd")
 		if text, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("build with tag %q: %v\n%s", tag, err, text)
 		}

@@ -19,6 +19,7 @@ func openAlone(t *testing.T, dir string) (*Replica, *host) {
 
 // The state machine never sees a barrier, so such a snapshot is ahead of its applied index.
 func TestRestartFromASnapshotAtABarrier(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), eventually.Patience)
 	defer cancel()
 	dir := t.TempDir()
@@ -46,6 +47,7 @@ func TestRestartFromASnapshotAtABarrier(t *testing.T) {
 
 // A conflict would end the client's import, although nothing is wrong with the command.
 func TestCommandOfAnEarlierTermMayBeRetried(t *testing.T) {
+	t.Parallel()
 	r, _ := openAlone(t, t.TempDir())
 	term := r.raft.CurrentTerm() - 1
 	command := shard.EncodeWrite(term, r.State().Stats().Descriptor.Epoch, batchOf(1).Encode())

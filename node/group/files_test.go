@@ -275,6 +275,7 @@ func (g *trio) equal(name string) {
 
 // Rule 5.6: the transfer of a snapshot is cut again and again, and goes on where it was.
 func TestRule5_6CutTransfer(t *testing.T) {
+	t.Parallel()
 	g := newTrio(t)
 	var cuts atomic.Int64
 	g.fault = func(n int) error {
@@ -322,6 +323,7 @@ func fetchedOf(t *testing.T, m *member) (fetched, size int64) {
 
 // Whoever sends or receives a snapshot may be killed meanwhile, and the leader may change.
 func TestSnapshotOutlivesNodes(t *testing.T) {
+	t.Parallel()
 	g := newTrio(t)
 	g.rate = 4 << 20 // it takes a while
 	g.start("a", "b", "c")
@@ -350,6 +352,7 @@ func TestSnapshotOutlivesNodes(t *testing.T) {
 // D11: a leader whose disk rots finds it when it is to send a snapshot. Nothing of it travels; it
 // is condemned, and another one sends.
 func TestRottenSender(t *testing.T) {
+	t.Parallel()
 	g := newTrio(t)
 	g.start("a", "b", "c")
 	g.leaveBehind("b", 20)
@@ -416,6 +419,7 @@ func rotTables(t *testing.T, disk vfs.FS) {
 // Rules 5.1 and 5.6: whatever change to its disk is the last before a crash while a replica
 // receives and installs a snapshot, it has the old state or the new one, undamaged, and catches up.
 func TestCrashWhileASnapshotIsInstalled(t *testing.T) {
+	t.Parallel()
 	g := newTrio(t)
 	g.start("a", "b", "c")
 	g.leaveBehind("b", 0)

@@ -100,6 +100,7 @@ func restarted(t *testing.T, disk vfs.FS, p *plan) *host {
 
 // A replica whose making was cut anywhere is made, serves, and keeps what it acknowledges.
 func TestCrashWhileAReplicaIsMade(t *testing.T) {
+	t.Parallel()
 	c := newCutter(vfs.NewCrashableMem())
 	h := newHost(t, c.FS(), dataDir, "a", map[string]string{}, nil)
 	c.arm(true)
@@ -127,6 +128,7 @@ func TestCrashWhileAReplicaIsMade(t *testing.T) {
 // A replica whose destruction was cut anywhere is either whole, or dead for good: with the map that
 // still places it here it is not opened, and with the new one nothing of it is left (G7).
 func TestCrashWhileAReplicaIsDestroyed(t *testing.T) {
+	t.Parallel()
 	c := newCutter(vfs.NewCrashableMem())
 	old, gone := planOf("a"), planOf("a")
 	gone.dead[gone.desc.Replicas[0]] = true

@@ -69,6 +69,7 @@ func boltHost(t *testing.T, path string, cut func()) *host {
 // TestBoltTombstoneComesFirst: with files of their own, too, a replica whose destruction was cut is
 // whole before its tombstone, and dead for good from then on (G7).
 func TestBoltTombstoneComesFirst(t *testing.T) {
+	t.Parallel()
 	from, old, gone := t.TempDir(), planOf("a"), planOf("a")
 	gone.dead[gone.desc.Replicas[0]] = true
 	var cuts []string

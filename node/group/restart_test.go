@@ -121,6 +121,7 @@ func TestRule5_5LateWriteOfAWedgedGroup(t *testing.T) {
 // Three replicas whose groups are restarted again and again under load lose nothing that was
 // acknowledged, and end up equal.
 func TestRestartUnderLoadLosesNothing(t *testing.T) {
+	t.Parallel()
 	names := []string{"a", "b", "c"}
 	all := hosts(t, planOf(names...), nil, names...)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*eventually.Patience)

@@ -46,8 +46,8 @@ func (s *joinStep) follow() bool {
 	return s.canFollow()
 }
 
-// canFollow requires keys that change only with their own vertex. External vertices come and go with
-// edges, which the buffer's list of changes does not cover.
+// canFollow requires keys that change only with their own vertex. External vertices come and go
+// with edges, which the buffer's list of changes does not cover.
 func (s *joinStep) canFollow() bool {
 	computed := func(e plan.Expr) bool {
 		p, ok := e.(*plan.Prop)
