@@ -79,7 +79,18 @@ func TestBackupsOfPreviousRelease(t *testing.T) {
 	recovered := f.recoverOffline()
 	recovered.wantVersion(3)
 	f.wantKept("after an offline recovery", probes, released, recovered.record(current, probes))
+	restored.wantPackageClaimed() // before an ingest of lib can claim it again
 	restored.write(previous)
+}
+
+// wantPackageClaimed checks that lib still owns its package name, so that a fork gets other keys.
+func (f *fixture) wantPackageClaimed() {
+	f.t.Helper()
+	f.cgctl(current, "ingest", filepath.Join(f.dir, "lib"), "--name=fork")
+	const keys = "MATCH (f:Function {name: 'valid'}) RETURN count(DISTINCT f.key)"
+	if got := f.onNode(0, "query", "--strong", keys); got != "2" {
+		f.t.Errorf("lib and its fork have %s keys for a function, want 2", got)
+	}
 }
 
 // restore loads the newest backup into a new node, with another number of shards.

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	commandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
+	commandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +\S`)
 	flagLine    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?(--[a-z0-9-]+)`)
 	aliasLine   = regexp.MustCompile(`(?m)^Aliases:\n  (.*)`)
 
@@ -80,6 +80,9 @@ func TestCommandsFlagsAndSettings(t *testing.T) {
 		n := names{}
 		n.addCommands(t, r, "cgctl")
 		n.addCommands(t, r, "codegraphd")
+		if !n["codegraphd start --data-dir"] || !n["cgctl shard replica add"] {
+			t.Fatalf("the help of %s was not understood: %v", r, n)
+		}
 		return n
 	}
 	got := commands(current)
