@@ -162,6 +162,7 @@ func (c *Cluster) checkPorts(i int) error {
 	if !strings.HasPrefix(n.Client, loopback+":") {
 		return nil
 	}
+	defer blockForks()()
 	for _, addr := range []string{n.Client, n.Peer, n.Gossip, n.Ops, cmp.Or(n.HTTP, n.Ops)} {
 		var port int
 		if _, err := fmt.Sscanf(addr[strings.LastIndex(addr, ":"):], ":%d", &port); err != nil {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/codegraphdb/codegraph/graph"
 )
@@ -43,6 +44,7 @@ func chooseAddresses(o *Options) ([]nodeState, *claim, error) {
 	if len(nodes) > 0 {
 		return nodes, nil, nil
 	}
+	defer blockForks()()
 	ports, block, err := choosePorts(o)
 	for i, p := range ports {
 		if add(loopback, p); !o.HTTP {
@@ -106,6 +108,13 @@ func portsFrom(base, nodes int) ([][portsPerNode]int, error) {
 		}
 	}
 	return out, nil
+}
+
+// blockForks keeps other goroutines from starting processes while ports are probed. A child has a
+// copy of every socket until its exec, so a probed port would stay in use after its release.
+func blockForks() (unblock func()) {
+	syscall.ForkLock.RLock()
+	return syscall.ForkLock.RUnlock
 }
 
 // hold takes a port for TCP and UDP.
