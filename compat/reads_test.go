@@ -120,7 +120,8 @@ func (f *fixture) dataReads() []probe {
 
 // nodeState exempts what changes when a node restarts, or runs another release.
 var nodeState = varying("version", "latest_version", "max_cluster_version", "disk_free_bytes",
-	"disk_bytes", "applied_index", "last_index", "rows", "slots_filled")
+	"disk_bytes", "applied_index", "last_index", "rows", "slots_filled",
+	"nodes.replicas", "nodes.leaders") // these count a split shard until it is removed
 
 // nodeReads are the commands of both releases that describe the cluster.
 func nodeReads() []probe {
