@@ -238,6 +238,10 @@ func (r *run) step(ctx context.Context, req *txn.Request) (reply txn.Reply, gone
 		reply.Refused = r.errResharded()
 		return reply, req.Op == txn.OnePhase
 	}
+	if graph.IsKind(err, graph.KindDiskFull) && (req.Op == txn.OnePhase || req.Op == txn.Prepare) {
+		reply.Refused = err // the abort that follows finds out whether an earlier attempt committed
+		return reply, false
+	}
 	var rec *graph.TxnRecord
 	if err == nil {
 		rec, err = decoded(resp)
