@@ -7,13 +7,13 @@ import (
 
 	"github.com/codegraphdb/codegraph/api"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
+	"github.com/codegraphdb/codegraph/internal/eventually"
 )
 
 // A count that the shards do is the number of rows that they give.
 func TestCountIsNumberOfRows(t *testing.T) {
 	t.Parallel()
-	// Without the topology cache, which reads a vertex twice if it has changed since the build.
-	n := single(t, func(o *Options) { o.TopologySize = 1 })
+	n := single(t)
 	im := begin(n, "r", "1")
 	im.put(withRepo(im, file("p", nil, "A", "B", "C")), withRepo(im, file("q", nil, "D")))
 	if _, err := im.via.Commit(call(t), im.sealed()); err != nil {
@@ -27,7 +27,19 @@ func TestCountIsNumberOfRows(t *testing.T) {
 			t.Errorf("%s: %d rows, counted %v", pattern, len(rows), counted)
 		}
 	}
+	// Until the topology cache has caught up with the import, a scan reads its vertices twice.
+	eventually.True(t, "a scan reads each vertex once", func() bool {
+		_, trailer, err := n.cypher("PROFILE MATCH (n:Function) RETURN n", nil)
+		return err == nil && rowsRead(trailer.GetProfile()[0].GetShards()) == 4
+	})
 	checkProfiles(t, n)
+}
+
+func rowsRead(shards []*queryv1.ShardRead) (n uint64) {
+	for _, r := range shards {
+		n += r.GetRows()
+	}
+	return n
 }
 
 // checkProfiles asks for profiles of a query that reads and of one that writes.
@@ -42,10 +54,7 @@ func checkProfiles(t *testing.T, n *testNode) {
 			t.Errorf("%s: %v, %v", text, steps, err)
 			continue
 		}
-		var read uint64
-		for _, r := range steps[0].GetShards() {
-			read += r.GetRows()
-		}
+		read := rowsRead(steps[0].GetShards())
 		if read != 4 || steps[0].GetElapsedNanos() == 0 || steps[0].GetMemory() == 0 {
 			t.Errorf("%s: its scan took %v", text, steps[0])
 		}
