@@ -11,7 +11,7 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 )
 
-// uniqueKeys is W11: all workers put, delete and look up the one vertex of a key in Cypher. Even
+// uniqueKeys is W11: workers put, delete and look up the one vertex of a key in Cypher. Even
 // keys are put by MERGE, while their index is created and dropped again and again. Odd keys are put
 // by CREATE, which only a uniqueness constraint keeps from making a second vertex.
 type uniqueKeys struct {
@@ -24,6 +24,9 @@ const (
 	keysAtOnce = 4
 	keyOps     = 60 // before the next keys are used
 	keysAtEnd  = 200
+	// keyWriters is how many workers write. The others only read, so that the rate of operations does
+	// not depend on how long writers wait for each other.
+	keyWriters = 10
 
 	createIndex      = "CREATE INDEX merged IF NOT EXISTS FOR (n:Merged) ON (n.k)"
 	dropIndex        = "DROP INDEX merged IF EXISTS"
@@ -77,7 +80,11 @@ func (*uniqueKeys) Setup(ctx context.Context, env *Env) error {
 func (u *uniqueKeys) Op(ctx context.Context, w *Worker) {
 	first := int(u.ops.Add(1)) / keyOps * keysAtOnce
 	key := uniqueKey(first + w.Rand.IntN(keysAtOnce))
-	switch n := w.Rand.IntN(64); {
+	n := w.Rand.IntN(64)
+	if w.ID >= keyWriters {
+		n = 26 + w.Rand.IntN(64-26)
+	}
+	switch {
 	case n == 0 && u.changing.CompareAndSwap(false, true):
 		defer u.changing.Store(false)
 		ctx, cancel := context.WithTimeout(ctx, writeFor)
