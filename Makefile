@@ -43,6 +43,12 @@ quickstart: ## start three nodes, ingest this repository (or REPO=path) and run 
 quickstart-down: ## stop the quickstart cluster
 	bin/cgctl dev down
 
+# These are regular expressions, in which make must not expand a $.
+override RUN    := $(value RUN)
+override SKIP   := $(value SKIP)
+override WITHIN := $(value WITHIN)
+override EXCEPT := $(value EXCEPT)
+export RUN SKIP WITHIN EXCEPT
 RUN_TESTS = CODEGRAPH_BIN='$(CURDIR)/bin' TEST_TIMEOUT='$(TEST_TIMEOUT)' scripts/test.sh
 
 .PHONY: test

@@ -58,9 +58,11 @@ scripts/go.sh build -o "$chaos" ./chaos/cmd/chaos
 # The commit that last changed anything but texts: parts of one night write results between them.
 paths=(. ':!*.md' ':!docs')
 commit=$(git log -1 --format=%h --abbrev=12 -- "${paths[@]}" 2>/dev/null || echo unknown)
-[[ -z $(git status --porcelain --untracked-files=no -- "${paths[@]}" 2>/dev/null) ]] || commit+=-dirty
+if [[ -n $(git status --porcelain --untracked-files=no -- "${paths[@]}" 2>/dev/null) ]]; then
+	commit+=-dirty-$(git diff HEAD -- "${paths[@]}" | sha256sum | cut -c1-8)
+fi
 # Seeds differ from commit to commit, and stay when only texts have changed.
-commits=$(git rev-list --count "${commit%-dirty}" 2>/dev/null || echo 0)
+commits=$(git rev-list --count "${commit%-dirty*}" 2>/dev/null || echo 0)
 # A cell takes about half a processor, and is to have some room.
 parallel=${PARALLEL:-$((($(nproc) * 3 + 1) / 2))}
 

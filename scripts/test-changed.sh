@@ -16,17 +16,19 @@ slices=()
 while read -r slice paths; do
 	if grep -v '\.md$' <<<"$changed" | grep -E "^($paths)" >/dev/null; then slices+=("$slice"); fi
 done <<'END'
-platforms  vector/|ingest/tables/
-drift      ingest/
-compat-all api/|graph/|compat/|backup/|raftlog/|cluster/|shard/
-upgrade    compat/|cmd/cgctl/rollout/|node/version
-e2e        e2e/|cmd/|node/[^/]*$
-rebalance  cluster/placement/|node/(rebalance|operators|reshard)
-security   node/(auth|scope|secrets|security)|cluster/access/|internal/certs/
-backup     backup/|node/(backups|recovery)/
-gateway    gateway/
-deploy     deploy/|\.github/|Dockerfile
-cells      chaos/|raftlog/|txn/|node/(group|txns|transport|closed|reads)/
+platforms   vector/|ingest/tables/
+drift       ingest/
+tck-sim-all query/|txn/|shard/
+compat-all  api/|graph/|compat/|backup/|raftlog/|cluster/|shard/
+upgrade     compat/|cmd/cgctl/rollout/|node/version
+e2e         e2e/|cmd/|node/|cluster/|[^/]*\.go$
+rebalance   cluster/placement/|node/(rebalance|operators|reshard)
+security    node/(auth|scope|secrets|security)|cluster/access/|internal/certs/
+backup      backup/|node/(backups|recovery)/
+gateway     gateway/
+deploy      deploy/|\.github/|Dockerfile
+install     go\.mod|Makefile|scripts/
+cells       chaos/|raftlog/|shard/|txn/|node/(group|txns|transport|closed|reads|views)/
 END
 
 # A file belongs to the nearest package above it, which covers test data and embedded files.
@@ -38,6 +40,7 @@ packages=$(scripts/go.sh list -e -test -f '{{.ImportPath}} {{join .Deps " "}}' .
 		for (i = split(ENVIRON["CHANGED"], files, "\n"); i > 0; i--) {
 			dir = "./" files[i]
 			all = all || files[i] ~ /^go\.(mod|sum)$/
+			if (files[i] ~ /^docs\//) touched["./internal/manual"]
 			do sub(/\/[^\/]*$/, "", dir); while (dir != "." && !(dir in known))
 			if (dir != "." || files[i] ~ /^[^\/]*\.go$/) touched[dir]
 		}

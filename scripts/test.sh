@@ -3,7 +3,7 @@
 # Runs one test suite, or the given packages. Every test is in quick, integration or drift; race
 # repeats those that the race detector can use.
 #   RUN, SKIP  select tests, like go test's -run and -skip
-#   EXCEPT     leaves out the packages that match this expression
+#   WITHIN     keeps only the packages that match this expression, and EXCEPT leaves them out
 #   SHORT=1    limits race to the concurrent packages other than ./node, with -short
 #   LIST=1     prints the packages instead
 set -euo pipefail
@@ -30,6 +30,7 @@ list_tested() {
 
 selected() {
 	local package=$1 cgo=$2
+	[[ -z ${WITHIN:-} || $package =~ $WITHIN ]] || return 1
 	[[ -z ${EXCEPT:-} || ! $package =~ $EXCEPT ]] || return 1
 	case $suite in
 	quick) [[ ! $package =~ $INTEGRATION ]] ;;

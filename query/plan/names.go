@@ -8,7 +8,7 @@ import "slices"
 func NameCandidates(text string) []string {
 	var out []string
 	for i := len(text) - 1; i > 0; i-- {
-		if (text[i-1] == '.' || text[i-1] == '/') {
+		if text[i-1] == '.' || text[i-1] == '/' {
 			out = append(out, text[i:])
 		}
 	}
