@@ -47,5 +47,5 @@
 //	N7  After a failed fsync, an apply error or a missed write deadline the process ends.
 //	N8  Every request has a deadline; every queue is bounded.
 //	N9  While the disk is nearly full, writes other than deletions are refused (node/space);
-//	    everything else goes on, so that truncation and commits can free space.
+//	    everything else continues, so that truncation and commits can free space.
 package node
