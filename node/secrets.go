@@ -93,6 +93,9 @@ func (n *Node) watchSecrets() error {
 	if err := f.add("gossip-key-file", n.loadGossipKeys, o.GossipKeyFile); err != nil {
 		return err
 	}
+	if err := f.add("auth-worker-token-file", n.loadWorkerTokens, o.WorkerTokenFile); err != nil {
+		return err
+	}
 	return f.add("auth-bootstrap-token-file", n.loadBootstrapTokens, o.BootstrapTokenFile)
 }
 
@@ -125,6 +128,14 @@ func (n *Node) loadBootstrapTokens() error {
 		return err
 	}
 	return n.security.guard.SetBootstrapTokens(file)
+}
+
+func (n *Node) loadWorkerTokens() error {
+	file, err := os.ReadFile(n.opts.WorkerTokenFile)
+	if err != nil {
+		return err
+	}
+	return n.security.guard.SetWorkerTokens(file)
 }
 
 func (n *Node) loadGossipKeys() error {

@@ -37,7 +37,7 @@ func (r *archiveRun) restoreToNode(ctx context.Context, m *backup.Manifest, dir,
 	}
 	// Empty flags override the settings of a real node in the environment.
 	args = append(args, "--workers=0", "--backup-key-file="+key, "--backup-locations=",
-		"--auth-bootstrap-token-file=", "--audit-log-file=")
+		"--auth-bootstrap-token-file=", "--auth-worker-token-file=", "--audit-log-file=")
 	scratch, err := localcluster.New(dir,
 		localcluster.Options{Nodes: 1, Name: name, TLS: true, Args: args})
 	if err != nil {

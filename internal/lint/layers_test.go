@@ -145,7 +145,7 @@ const layers = `
     < node/recovery
 3 | graph cluster cluster/jobs api/... api node/operators internal/safetext < node/jobs
 3 | graph graph/document cluster cluster/access api/... node/jobs internal/roots internal/safetext
-    api < node/auth
+    api cluster/jobs < node/auth
 3 | graph graph/statistics vector embed shard raftlog query query/parse query/plan query/exec txn
     cluster backup api api/... node/transport node/group node/host node/datadir node/oracle
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention

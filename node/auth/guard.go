@@ -47,6 +47,8 @@ type Guard struct {
 	indexed      atomic.Pointer[index]
 	limits       limits
 
+	externalWorkers atomic.Pointer[[]digest]
+
 	catching sync.Mutex
 	caughtUp atomic.Uint64 // catch-ups begun
 
@@ -125,6 +127,9 @@ func denied(err error) bool {
 func (c *Call) admit() (err error) {
 	if c.caller, err = c.guard.identify(c.ctx); err != nil || !c.caller.Enforced {
 		return err
+	}
+	if c.caller.Method == byWorker {
+		return cmp.Or(c.checkFresh(), c.admitWorker())
 	}
 	return cmp.Or(c.checkFresh(), c.policy.level.admit(c.caller))
 }
@@ -207,10 +212,8 @@ func Check(ctx context.Context, req any) error {
 	if c == nil {
 		return nil
 	}
-	if c.request = req; c.policy.check == nil {
-		return nil
-	}
-	err := c.policy.check(c, req)
+	c.request = req
+	err := c.check(req)
 	if !denied(err) {
 		return err
 	}
@@ -220,7 +223,7 @@ func Check(ctx context.Context, req any) error {
 			return err
 		}
 	}
-	return c.policy.check(c, req)
+	return c.check(req)
 }
 
 // Filter removes from the response of a unary call what the caller may not see.

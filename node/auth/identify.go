@@ -61,7 +61,14 @@ func (g *Guard) index() *index {
 
 // SetBootstrapTokens replaces the admin tokens of the operator by the lines of a file.
 func (g *Guard) SetBootstrapTokens(file []byte) error {
-	var digests []digest
+	digests, err := parseTokens(file)
+	if err == nil {
+		g.bootstrap.Store(&digests)
+	}
+	return err
+}
+
+func parseTokens(file []byte) (digests []digest, err error) {
 	for line := range strings.Lines(string(file)) {
 		token := strings.TrimSpace(line)
 		if token == "" {
@@ -69,16 +76,15 @@ func (g *Guard) SetBootstrapTokens(file []byte) error {
 		}
 		if len(token) < minBootstrapToken ||
 			strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-			return fmt.Errorf("a token must have at least %d ASCII characters and no spaces",
+			return nil, fmt.Errorf("a token must have at least %d ASCII characters and no spaces",
 				minBootstrapToken)
 		}
 		digests = append(digests, digestOf(token))
 	}
 	if len(digests) == 0 {
-		return fmt.Errorf("the file has no token")
+		return nil, fmt.Errorf("the file has no token")
 	}
-	g.bootstrap.Store(&digests)
-	return nil
+	return digests, nil
 }
 
 // WorkerToken returns an admin token that only this process accepts.
@@ -135,6 +141,8 @@ func (g *Guard) identifyToken(ctx context.Context, x *index, p *Principal, token
 		p.becomeAdmin(byBootstrap)
 	case sum == g.workerDigest:
 		p.becomeAdmin(byNode)
+	case g.isWorkerToken(sum):
+		p.becomeWorker()
 	case g.OIDC != nil && strings.Count(token, ".") == 2:
 		names, err := g.OIDC.verify(ctx, token, sum, g.Now)
 		if err != nil {

@@ -16,6 +16,7 @@ const (
 	byOIDC        = "oidc"
 	byBootstrap   = "bootstrap"
 	byNode        = "node"
+	byWorker      = "worker"
 )
 
 // Principal is a caller with its grants. Nil stands for the node itself and may do everything.

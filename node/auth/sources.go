@@ -21,7 +21,7 @@ func checkAddJob(c *Call, req any) error {
 		return c.requireSource(r.GetRepo())
 	case !c.caller.IsAdmin():
 		return c.caller.forbid("the admin role to add a source")
-	case r.GetSource().GetUrl() == "/" && strings.HasPrefix(r.GetSource().GetHost(), "("):
+	case r.GetSource().GetUrl() == "/" && isUpgradeHost(r.GetSource().GetHost()):
 		return c.checkSourcePaths(r.GetSource().GetCredentialsFile()) // the lock of `cgctl upgrade`
 	}
 	return c.checkSourcePaths(r.GetSource().GetUrl(), r.GetSource().GetCredentialsFile())

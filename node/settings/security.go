@@ -16,6 +16,7 @@ import (
 // Security configures authentication, auditing and gossip encryption.
 type Security struct {
 	BootstrapTokenFile string
+	WorkerTokenFile    string
 	AuthMaxStaleness   time.Duration // zero: no limit
 	OIDCIssuer         string
 	OIDCAudience       string
@@ -31,6 +32,9 @@ var securitySettings = []Setting{
 	{"auth-bootstrap-token-file", "", "file with admin tokens of at least 32 characters, one per " +
 		"line; a node with this setting always requires authentication",
 		str(func(o *Options) *string { return &o.BootstrapTokenFile })},
+	{"auth-worker-token-file", "", "file with tokens of at least 32 characters, one per line, " +
+		"that can only run ingest jobs",
+		str(func(o *Options) *string { return &o.WorkerTokenFile })},
 	{"auth-max-staleness", "2s", "how long a node that has lost the meta leader, and so would miss " +
 		"revocations, keeps serving authenticated requests; 0 is no limit",
 		func(o *Options, v string) (err error) {

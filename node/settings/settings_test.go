@@ -183,7 +183,8 @@ func TestSettingKeys(t *testing.T) {
 		topology-size search-cache-size embedding-models embedding-api-key-file backup-locations
 		backup-key-file slow-query workers worker-memory retention scrub-every scrub-rate
 		trace-endpoint trace-sample-ratio log-level
-		auth-bootstrap-token-file auth-max-staleness oidc-issuer oidc-audience oidc-user-claim
+		auth-bootstrap-token-file auth-worker-token-file
+		auth-max-staleness oidc-issuer oidc-audience oidc-user-claim
 		oidc-groups-claim audit-log-file rate-limit gossip-key-file source-roots
 		listen-http http-tls-cert http-tls-key http-tls http-hosts http-origins webhook-secret-file
 		webhook-token-file`)
