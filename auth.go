@@ -39,9 +39,15 @@ func (c *Client) CreateToken(ctx context.Context, user string, ttl time.Duration
 
 // RevokeToken deletes the API token with an id, and ends the calls that use it.
 func (c *Client) RevokeToken(ctx context.Context, id string) error {
-	_, err := ask(ctx, c, adminv1.NewAuthServiceClient, adminv1.AuthServiceClient.RevokeToken,
-		&adminv1.RevokeTokenRequest{Id: id})
+	_, err := c.RevokeTokenWithWarnings(ctx, id)
 	return err
+}
+
+// RevokeTokenWithWarnings is RevokeToken, and says if that has locked out the last admin.
+func (c *Client) RevokeTokenWithWarnings(ctx context.Context, id string) ([]string, error) {
+	resp, err := ask(ctx, c, adminv1.NewAuthServiceClient, adminv1.AuthServiceClient.RevokeToken,
+		&adminv1.RevokeTokenRequest{Id: id})
+	return resp.GetWarnings(), err
 }
 
 // AddGrant gives a user a role. Repeating it is harmless.
@@ -53,7 +59,13 @@ func (c *Client) AddGrant(ctx context.Context, g *adminv1.Grant) error {
 
 // RemoveGrant takes away a grant, given exactly as it was added.
 func (c *Client) RemoveGrant(ctx context.Context, g *adminv1.Grant) error {
-	_, err := ask(ctx, c, adminv1.NewAuthServiceClient, adminv1.AuthServiceClient.RemoveGrant,
-		&adminv1.RemoveGrantRequest{Grant: g})
+	_, err := c.RemoveGrantWithWarnings(ctx, g)
 	return err
+}
+
+// RemoveGrantWithWarnings is RemoveGrant, and says if that has locked out the last admin.
+func (c *Client) RemoveGrantWithWarnings(ctx context.Context, g *adminv1.Grant) ([]string, error) {
+	resp, err := ask(ctx, c, adminv1.NewAuthServiceClient, adminv1.AuthServiceClient.RemoveGrant,
+		&adminv1.RemoveGrantRequest{Grant: g})
+	return resp.GetWarnings(), err
 }

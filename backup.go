@@ -50,3 +50,17 @@ func (c *Client) BackupStatus(ctx context.Context) (*adminv1.GetBackupStatusResp
 	return ask(ctx, c, adminv1.NewBackupServiceClient,
 		adminv1.BackupServiceClient.GetBackupStatus, &adminv1.GetBackupStatusRequest{})
 }
+
+// BackupPins lists the states that the cluster retains for incremental backups.
+func (c *Client) BackupPins(ctx context.Context) (*adminv1.ListBackupPinsResponse, error) {
+	return ask(ctx, c, adminv1.NewBackupPinServiceClient,
+		adminv1.BackupPinServiceClient.ListBackupPins, &adminv1.ListBackupPinsRequest{})
+}
+
+// ReleaseBackupPin releases a pin, given its name or the id of its backup. The backup stays
+// complete, but the next one at its location may be a full one.
+func (c *Client) ReleaseBackupPin(ctx context.Context, name string) (*adminv1.BackupPin, error) {
+	resp, err := ask(ctx, c, adminv1.NewBackupPinServiceClient,
+		adminv1.BackupPinServiceClient.ReleaseBackupPin, &adminv1.ReleaseBackupPinRequest{Name: name})
+	return resp.GetPin(), err
+}

@@ -231,6 +231,10 @@ func (im *Import) renew() {
 				_, err := ingestv1.NewIngestServiceClient(conn).Renew(ctx, req)
 				return err
 			})
+		if graph.IsKind(err, graph.KindForbidden) || graph.IsKind(err, graph.KindUnauthorized) {
+			im.fail(err)
+			return
+		}
 		if err != nil && im.ctx.Err() == nil {
 			im.fail(graph.Errorf("Renew", graph.KindConflict, "lost the lock on repository %s: %w",
 				im.opts.Repo, err).WithReason(graph.ReasonEnded).WithRemedy("ingest again"))

@@ -146,3 +146,24 @@ func (a *Archive) Delete(ctx context.Context, id string) error {
 	}
 	return a.Store.Delete(ctx, manifestDir+"/"+id)
 }
+
+// Deleted reports whether the backup with an id or, if that is empty, with a timestamp is known to
+// be gone. A location that cannot be reached is an error.
+func (a *Archive) Deleted(ctx context.Context, id string, at graph.Timestamp) (bool, error) {
+	objects, err := store.ListExisting(ctx, a.Store, manifestDir)
+	if err != nil {
+		return false, err
+	}
+	for _, o := range slices.Backward(objects) {
+		if o.Name == id {
+			return false, nil
+		}
+		if id != "" || !idPattern.MatchString(o.Name) {
+			continue
+		}
+		if m, err := a.Manifest(ctx, o.Name); err != nil || m.At() == at {
+			return false, err
+		}
+	}
+	return true, nil
+}

@@ -46,7 +46,13 @@ func (s *Snapshot) EncodeCatalog(at graph.Timestamp, later *Snapshot) ([]byte, e
 func (s *Snapshot) CheckCatalog(encoded []byte, at graph.Timestamp) error {
 	d := s.d.clone()
 	d.time.Last, d.time.Window = at, at
-	return d.installCatalog(encoded, at)
+	if err := d.installCatalog(encoded, at); err != nil {
+		return err
+	}
+	if access.HasRole(d.accessTable().Grants, access.Monitor) {
+		return s.Require(VersionMonitor, "a backup that grants the monitor role")
+	}
+	return nil
 }
 
 // installCatalog fills an empty state. The restored data counts as committed by now.

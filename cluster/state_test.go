@@ -265,7 +265,8 @@ func randomCommand(rng *rand.Rand, ids []graph.Timestamp) Command {
 	case 9:
 		pin := fmt.Sprint("p", rng.IntN(3))
 		at := max(id, 200) &^ 1
-		return []Command{&RemovePin{pin}, &AddPin{pin, at, now, now}, &AddPin{pin, 2, 0, now},
+		return []Command{&RemovePin{pin}, &AddPin{pin, at, now, now, PinOrigin{"b", "file:///b"}},
+			&AddPin{pin, 2, 0, now, PinOrigin{}},
 			&AdvanceSafepoint{at - 100}, &ExtendWindow{at}}[rng.IntN(5)]
 	case 0, 1:
 		n := rng.IntN(40)

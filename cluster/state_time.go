@@ -21,6 +21,13 @@ type Pin struct {
 	At            graph.Timestamp `json:"at"`
 	ExpiresMillis int64           `json:"expires,omitempty"` // zero: never
 	AddedMillis   int64           `json:"added"`
+	Origin        PinOrigin       `json:"origin,omitzero"`
+}
+
+// PinOrigin names the backup that a pin belongs to. It needs VersionPinOrigin.
+type PinOrigin struct {
+	Backup   string `json:"backup"`
+	Location string `json:"location"`
 }
 
 // ExtendWindow reserves timestamps: the oracle of the leader may grant up to Until once this is
@@ -35,6 +42,7 @@ type AddPin struct {
 	At            graph.Timestamp `json:"at"`
 	ExpiresMillis int64           `json:"expires,omitempty"` // zero: never
 	NowMillis     int64           `json:"now"`
+	Origin        PinOrigin       `json:"origin,omitzero"`
 }
 
 // RemovePin lets a timestamp go.
@@ -159,7 +167,8 @@ func (c *AddPin) apply(d *data) (any, error) {
 		return nil, graph.Errorf(opApply, graph.KindLimit, "there are %d pins (limit %d)",
 			d.pins.byName.len(), maxPins).WithRemedy("run `cgctl upgrade finalize` to lift the limit")
 	}
-	d.pins.put(Pin{Name: c.Name, At: c.At, ExpiresMillis: c.ExpiresMillis, AddedMillis: c.NowMillis})
+	d.pins.put(Pin{Name: c.Name, At: c.At, ExpiresMillis: c.ExpiresMillis, AddedMillis: c.NowMillis,
+		Origin: c.Origin})
 	return NoResult{}, nil
 }
 

@@ -67,7 +67,8 @@ func (r *transcript) run(t *testing.T, td *datadriven.TestData) string {
 	case "window":
 		return r.apply(&ExtendWindow{r.timestamp("until")})
 	case "pin":
-		return r.apply(&AddPin{r.arg("name"), r.timestamp("at"), int64(r.num("expires")), r.now()})
+		return r.apply(&AddPin{Name: r.arg("name"), At: r.timestamp("at"),
+			ExpiresMillis: int64(r.num("expires")), NowMillis: r.now()})
 	case "unpin":
 		return r.apply(&RemovePin{r.arg("name")})
 	case "safepoint":

@@ -35,6 +35,10 @@ const (
 	Version3 Version = 3
 	// VersionLineage records which clusters a restored one descends from.
 	VersionLineage = Version3
+	// VersionMonitor adds the monitor role.
+	VersionMonitor = Version3
+	// VersionPinOrigin records the backup that a pin belongs to.
+	VersionPinOrigin = Version3
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = Version3

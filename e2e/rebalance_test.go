@@ -233,6 +233,7 @@ func (e managed) shrink() {
 	e.command(0, "too few nodes", append(slices.Clone(leaving), e.id(2), "--dry-run")...)
 	e.command(0, "", append(leaving, "--wait")...)
 	e.wantShards(6, 6, 6, 0, 0)
+	e.command(0, " decommissioned\n", "node", "list")
 	for _, node := range []int{3, 4} {
 		if _, err := e.StopNode(node); err != nil {
 			e.t.Fatal(err)
@@ -240,6 +241,7 @@ func (e managed) shrink() {
 	}
 	wait(e.t, readyWithin, "three members", func() bool { return len(e.placement().GetNodes()) == 3 })
 	e.command(0, "", "node", "drain", e.id(0), "--wait")
+	e.command(0, " drain", "node", "list")
 	if n := e.metric(0, "codegraph_raft_leader") + e.metric(0, "codegraph_meta_leader"); n != 0 {
 		e.t.Errorf("the drained node leads %v groups", n)
 	}

@@ -348,6 +348,7 @@ func (n *Node) run(ctx context.Context) {
 	n.tasks.Go(func() { n.awaitReplicas(ctx) })
 	n.tasks.Go(func() { n.runPlacement(ctx) })
 	n.tasks.Go(func() { n.backups.Run(ctx) })
+	n.tasks.Go(func() { n.backups.SweepPins(ctx) })
 	n.tasks.Go(func() { n.runBalance(ctx) })
 	n.tasks.Go(func() { n.groups.Watch(ctx) })
 	n.tasks.Go(func() { n.meta.Watch(ctx, group.Bounds{}) })

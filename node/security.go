@@ -36,7 +36,8 @@ func (n *Node) openSecurity() (err error) {
 		return err
 	}
 	opts := auth.Options{State: n.meta.state, CatchUp: n.waitReadIndex, Stale: n.staleAccess,
-		Now: o.Host.Clock(), Audit: s.audit, RateLimit: o.RateLimit, SourceRoots: o.SourceRoots}
+		Now: o.Host.Clock(), Audit: s.audit, RateLimit: o.RateLimit, SourceRoots: o.SourceRoots,
+		Certificates: o.Secure()}
 	if o.OIDCIssuer != "" {
 		opts.OIDC = &auth.OIDC{Issuer: o.OIDCIssuer, Audience: o.OIDCAudience,
 			UserClaim: o.OIDCUserClaim, GroupsClaim: o.OIDCGroupsClaim}
@@ -94,6 +95,9 @@ func (n *Node) securityWarnings() (out []string) {
 	if exposed && n.current.Load() && !n.security.guard.Enforced() {
 		out = append(out, "authentication is off and a node listens beyond loopback: anyone who can "+
 			"connect has full access; run `cgctl auth enable`")
+	}
+	if n.current.Load() {
+		out = append(out, n.security.guard.LockoutWarnings()...)
 	}
 	if n.opts.GossipKeyFile == "" && !settings.Loopback(n.opts.ListenGossip) {
 		out = append(out, "gossip is not encrypted; set --gossip-key-file on every node")

@@ -221,7 +221,7 @@ func TestEnableAndAudit(t *testing.T) {
 		}
 	})
 	wantError(t, "locking oneself out", n.db.SetAuthEnabled(call(t), true), graph.KindConflict)
-	admin := n.user("ops", "admin", "") // created with an unknown token, which is ignored so far
+	admin := n.lastingAdmin("ops").GetSecret() // created with an unknown token, ignored so far
 	before, _ := n.db.Status(call(t))
 	if err := n.db.SetAuthEnabled(n.as(admin), true); err != nil {
 		t.Fatal(err)

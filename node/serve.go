@@ -60,8 +60,10 @@ func (n *Node) serve() {
 	adminv1.RegisterUpgradeServiceServer(n.servers.client, &upgradeServer{node: n})
 	adminv1.RegisterPlacementServiceServer(n.servers.client, &placementServer{node: n})
 	adminv1.RegisterBackupServiceServer(n.servers.client, n.backups)
+	adminv1.RegisterBackupPinServiceServer(n.servers.client, n.backups)
 	adminv1.RegisterAuthServiceServer(n.servers.client,
-		&auth.Server{Guard: n.security.guard, Propose: n.proposeMeta, Require: n.require})
+		&auth.Server{Logger: n.logger,
+			Guard: n.security.guard, Propose: n.proposeMeta, Require: n.require})
 	adminv1.RegisterJobServiceServer(n.servers.client, n.jobs())
 	longrunningpb.RegisterOperationsServer(n.servers.client, n.operations())
 	writev1.RegisterWriteServiceServer(n.servers.client, txns.NewServer(n.txns))

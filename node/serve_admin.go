@@ -109,8 +109,8 @@ func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest
 	answers := s.ask(ctx, false)
 	voters, _ := s.node.meta.members()
 	leader := s.node.meta.leader()
-	resp := &adminv1.ListNodesResponse{}
-	for _, node := range s.node.meta.state.Snapshot().Nodes() {
+	resp, snap := &adminv1.ListNodesResponse{}, s.node.meta.state.Snapshot()
+	for _, node := range snap.Nodes() {
 		out := &adminv1.Node{Id: node.ID, ClientAddress: node.ClientAddr,
 			PeerAddress: node.PeerAddr, OpsAddress: node.OpsAddr, Version: node.Version,
 			Locality: node.Locality, MetaVoter: slices.Contains(voters, node.ID),
@@ -121,6 +121,7 @@ func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest
 				out.Leaders++
 			}
 		}
+		out.Membership = rebalance.Membership(snap, node.ID, out.MetaLeader || out.Leaders > 0)
 		out.Simd = answers[node.ID].resp.GetSimd()
 		out.DiskFreeBytes = answers[node.ID].resp.GetDiskFreeBytes()
 		resp.Nodes = append(resp.Nodes, out)

@@ -94,6 +94,8 @@ type Env struct {
 	Indexes bool
 	// Restricted is set if Source shows only some repositories.
 	Restricted bool
+	// Authorize, if set, checks the changes of a query before they are checked against constraints.
+	Authorize func(context.Context, *graph.TxnPart) error
 	// Plain plans without what makes queries fast, for tests that compare the rows.
 	Plain bool
 }

@@ -65,10 +65,7 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 		return nil, err
 	}
 	out.Part, out.Changes = d.Part()
-	if err := fits(out.Part); err != nil {
-		return nil, err
-	}
-	if err := e.Claim(ctx, out.Part); err != nil {
+	if err := e.admit(ctx, out.Part); err != nil {
 		return nil, err
 	}
 	warnings := c.warnings(ctx, q)
@@ -87,6 +84,19 @@ func (w *Written) sink(r *read.Reader) func(Batch) error {
 		}
 		return r.Charge(bytes)
 	}
+}
+
+// admit checks a transaction's rights, size and constraints, in that order.
+func (e *Env) admit(ctx context.Context, part *graph.TxnPart) error {
+	if e.Authorize != nil {
+		if err := e.Authorize(ctx, part); err != nil {
+			return err
+		}
+	}
+	if err := fits(part); err != nil {
+		return err
+	}
+	return e.Claim(ctx, part)
 }
 
 // fits refuses a transaction that no log would take.

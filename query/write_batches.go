@@ -98,10 +98,7 @@ func (b *batches) Run(rows [sha256.Size]byte, steps func(*read.Reader, *value.En
 		}
 		var part *graph.TxnPart
 		part, changes = d.Part()
-		if err := fits(part); err != nil {
-			return nil, err
-		}
-		return part, e.Claim(b.ctx, part)
+		return part, e.admit(b.ctx, part)
 	})
 	if err == nil {
 		b.changes.Add(&changes)

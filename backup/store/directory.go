@@ -77,7 +77,12 @@ func (d directory) Get(ctx context.Context, name string, limit int64) (data []by
 }
 
 // List implements Store.
-func (d directory) List(ctx context.Context, dir string) (out []Object, err error) {
+func (d directory) List(ctx context.Context, dir string) ([]Object, error) {
+	out, err := d.listExisting(ctx, dir)
+	return out, ignoreMissing(err)
+}
+
+func (d directory) listExisting(ctx context.Context, dir string) (out []Object, err error) {
 	err = d.within(ctx, func(root *os.Root) error {
 		entries, err := fs.ReadDir(root.FS(), dir)
 		for _, e := range entries {
@@ -91,7 +96,7 @@ func (d directory) List(ctx context.Context, dir string) (out []Object, err erro
 		}
 		return err
 	})
-	return out, ignoreMissing(err)
+	return out, err
 }
 
 // Delete implements Store.

@@ -35,6 +35,15 @@ func Open(l Location) (Store, error) {
 	return openS3(l)
 }
 
+// ListExisting is List for a directory that has had objects. On a file system it fails if the
+// directory is missing, because an unmounted volume must not look like an emptied one.
+func ListExisting(ctx context.Context, s Store, dir string) ([]Object, error) {
+	if d, ok := s.(directory); ok {
+		return d.listExisting(ctx, dir)
+	}
+	return s.List(ctx, dir)
+}
+
 func readLimited(r io.Reader, name string, limit int64) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, limit+1))
 	if int64(len(data)) > limit {

@@ -2,6 +2,7 @@ package access
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -17,6 +18,10 @@ const (
 	Admin  Role = "admin"
 )
 
+// Monitor allows diagnostics and listings for the whole cluster, and no access to the graph. Admin
+// includes it.
+const Monitor Role = "monitor"
+
 // Anonymous is the user of callers without credentials.
 const Anonymous = "anonymous"
 
@@ -26,7 +31,7 @@ const maxName = 256
 type Grant struct {
 	User  string `json:"user"`
 	Role  Role   `json:"role"`
-	Repos string `json:"repos,omitempty"` // empty for Admin
+	Repos string `json:"repos,omitempty"` // empty for Admin and Monitor
 }
 
 func (g Grant) compare(o Grant) int {
@@ -35,12 +40,13 @@ func (g Grant) compare(o Grant) int {
 }
 
 func (g Grant) validate() error {
+	clusterWide := g.Role == Admin || g.Role == Monitor
 	switch {
-	case g.Role != Reader && g.Role != Writer && g.Role != Admin:
-		return invalid("unknown role %.40q", g.Role).WithRemedy("use reader, writer or admin")
-	case g.Role == Admin && g.Repos != "":
-		return invalid("the admin role covers the whole cluster and takes no repository pattern")
-	case g.Role == Admin:
+	case g.Role != Reader && g.Role != Writer && !clusterWide:
+		return invalid("unknown role %.40q", g.Role).WithRemedy("use reader, writer, monitor or admin")
+	case clusterWide && g.Repos != "":
+		return invalid("the %s role covers the whole cluster and takes no repository pattern", g.Role)
+	case clusterWide:
 		return checkName("user name", g.User)
 	case g.Repos == "":
 		return invalid("the %s role needs a repository pattern", g.Role).
@@ -75,4 +81,9 @@ func Match(pattern, name string) bool {
 		}
 		pattern = rest
 	}
+}
+
+// HasRole reports whether one of the grants has exactly this role.
+func HasRole(grants []Grant, role Role) bool {
+	return slices.ContainsFunc(grants, func(g Grant) bool { return g.Role == role })
 }

@@ -79,7 +79,7 @@ func (a *app) nodeCommand() *cobra.Command {
 
 func nodeTable(nodes []*adminv1.Node) *table {
 	t := newTable("ID", "CLIENT", "OPS", "STATE", "META", "REPLICAS", "LEADERS", "DISK FREE",
-		"LOCALITY", "VERSION", "SIMD").numbers(5, 6, 7)
+		"LOCALITY", "VERSION", "SIMD", "MEMBERSHIP").numbers(5, 6, 7)
 	for _, n := range nodes {
 		state, meta := "dead", ""
 		var replicas, leaders, free any = "?", "?", "?"
@@ -94,7 +94,7 @@ func nodeTable(nodes []*adminv1.Node) *table {
 			meta = "voter"
 		}
 		t.add(n.GetId(), n.GetClientAddress(), n.GetOpsAddress(), state, meta, replicas, leaders, free,
-			n.GetLocality(), n.GetVersion(), n.GetSimd())
+			n.GetLocality(), n.GetVersion(), n.GetSimd(), n.GetMembership())
 	}
 	return t
 }

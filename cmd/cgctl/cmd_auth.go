@@ -35,14 +35,15 @@ func (a *app) authCommand() *cobra.Command {
 		a.authVerb(&cobra.Command{Use: "grant USER ROLE [PATTERN]", Args: cobra.RangeArgs(2, 3),
 			Example: "  cgctl auth grant ci writer 'shop/*'", Short: "Give a user a role",
 			Long: "Give a user the role reader or writer on the repositories that match PATTERN, in " +
-				"which * stands for any text, or the role admin on the cluster."},
+				"which * stands for any text, or the role admin or monitor on the cluster. A " +
+				"monitor can run doctor, status and the listings, but cannot read code."},
 			func(ctx context.Context, c *codegraph.Client, args []string) error {
 				return a.confirm(c.AddGrant(ctx, grantOf(args)), "granted")
 			}),
 		a.authVerb(&cobra.Command{Use: "revoke USER ROLE [PATTERN]", Args: cobra.RangeArgs(2, 3),
 			Example: "  cgctl auth revoke ci writer 'shop/*'", Short: "Take a grant away"},
 			func(ctx context.Context, c *codegraph.Client, args []string) error {
-				return a.confirm(c.RemoveGrant(ctx, grantOf(args)), "revoked")
+				return a.confirmRevoked(c.RemoveGrantWithWarnings(ctx, grantOf(args)))
 			}),
 		a.authVerb(&cobra.Command{Use: "list", Args: cobra.NoArgs, Example: "  cgctl auth list",
 			Short: "List the grants"}, a.listAuth(grantTable)),
@@ -66,7 +67,7 @@ func (a *app) tokenCommand() *cobra.Command {
 			Example: "  cgctl auth token revoke 5k2mq7xw3abd",
 			Short:   "Revoke an API token, given by its id or whole, and end its calls"},
 			func(ctx context.Context, c *codegraph.Client, args []string) error {
-				return a.confirm(c.RevokeToken(ctx, args[0]), "revoked")
+				return a.confirmRevoked(c.RevokeTokenWithWarnings(ctx, args[0]))
 			}))
 }
 
@@ -86,6 +87,11 @@ func (a *app) confirm(err error, text string) error {
 		a.note("%s", text)
 	}
 	return err
+}
+
+func (a *app) confirmRevoked(warnings []string, err error) error {
+	defer a.warn(warnings)
+	return a.confirm(err, "revoked")
 }
 
 func grantOf(args []string) *adminv1.Grant {

@@ -22,7 +22,7 @@ const (
 
 func (a *app) backupCommand() *cobra.Command {
 	cmd := noun("backup", "Back up to S3 or a directory, and manage backups",
-		a.backupCreateCommand(), a.backupScheduleCommand(),
+		a.backupCreateCommand(), a.backupScheduleCommand(), a.backupPinCommand(),
 		&cobra.Command{Use: "status", Args: cobra.NoArgs, Example: "  cgctl backup status",
 			Short: "Show the schedule and the recent backups and restores",
 			RunE:  func(cmd *cobra.Command, _ []string) error { return a.ask(cmd, a.backupStatus) }},

@@ -131,7 +131,7 @@ const layers = `
 3 | graph                                 < node/admission
 3 | graph graph/moment graph/statistics query query/ast query/parse query/check api api/...
     node/admission node/wire node/txns internal/shardsearch query/search node/auth query/analysis
-    < node/queries
+    query/value < node/queries
 3 | graph raftlog shard/fetch             < node/checkpoints
 3 | graph api api/... shard raftlog cluster node/transport node/datadir node/checkpoints
     < node/group

@@ -36,6 +36,8 @@ type Options struct {
 	OIDC        *OIDC    // nil accepts no JWTs
 	RateLimit   float64  // requests per second and principal; zero is no limit
 	SourceRoots []string // see checkSourcePaths
+
+	Certificates bool // clients can authenticate with certificates
 }
 
 // Guard admits the requests of the client port.

@@ -13,11 +13,11 @@ import (
 	"github.com/codegraphdb/codegraph/node/jobs"
 )
 
-func (c *Call) hidden(repo string) bool { return !c.caller.CanRead(repo) }
+func (c *Call) hidden(repo string) bool { return !c.caller.monitors() && !c.caller.CanRead(repo) }
 
 func filterStatus(c *Call, resp any) error {
 	status := resp.(*adminv1.StatusResponse)
-	if c.caller.IsAdmin() {
+	if c.caller.monitors() {
 		return nil
 	}
 	status.Repositories, status.Warnings = 0, nil
@@ -67,6 +67,15 @@ func (c *Call) filterSource(s *adminv1.Source) {
 	}
 }
 
+// checkListSources refuses the record of a rollout, whose absence would mean that there is none.
+func checkListSources(c *Call, req any) error {
+	if name := req.(*adminv1.ListSourcesRequest).GetRepo(); strings.HasPrefix(name, "(upgrade") &&
+		c.hidden(name) {
+		return monitor.admit(c.caller)
+	}
+	return nil
+}
+
 func filterSources(c *Call, resp any) error {
 	list := resp.(*adminv1.ListSourcesResponse)
 	list.Sources = slices.DeleteFunc(list.Sources, func(s *adminv1.Source) bool {
@@ -79,15 +88,15 @@ func filterSources(c *Call, resp any) error {
 func filterJob(c *Call, resp any) error {
 	source := resp.(*adminv1.AddJobResponse).GetJob().GetSource()
 	if c.hidden(source.GetRepo()) { // a repeated request id returns the earlier job
-		return graph.Errorf(op, graph.KindConflict, "the request id was used for another repository")
+		return c.caller.forbid("the reader role on the repository that this request id was used for")
 	}
 	c.filterSource(source)
 	return nil
 }
 
-// checkOperation lets a caller who is no admin follow only the jobs of its repositories.
+// checkOperation lets a caller who is no admin or monitor follow only its repositories' jobs.
 func checkOperation(c *Call, req any) error {
-	if c.caller.IsAdmin() {
+	if c.caller.monitors() {
 		return nil
 	}
 	c.guard.catchUp(c.ctx)
@@ -111,6 +120,9 @@ func filterOperation(c *Call, resp any) error {
 		return nil
 	}
 	o, job := resp.(*longrunningpb.Operation), &adminv1.Job{}
+	if c.caller.monitors() && !o.GetMetadata().MessageIs(job) {
+		return nil
+	}
 	if o.GetMetadata().UnmarshalTo(job) != nil || c.hidden(job.GetSource().GetRepo()) {
 		return noOperation(o.GetName())
 	}

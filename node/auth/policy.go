@@ -15,6 +15,8 @@ const (
 	public                   // no credentials
 	member                   // valid credentials, or a grant to the anonymous user
 	reader                   // a role on some repository
+	lister                   // a role on some repository, or the monitor role
+	monitor                  // the monitor role
 	writer                   // the writer role on some repository
 	graphWriter              // the writer role on *
 	admin
@@ -73,37 +75,43 @@ var policies = map[string]policy{
 	ingestAPI + "IngestService/Abort":   {level: writer, check: checkImport, unmetered: true},
 	ingestAPI + "IngestService/Audited": {level: reader},
 
-	ingestAPI + "EmbeddingService/GetModel":     {level: reader, filter: filterModel},
+	ingestAPI + "EmbeddingService/GetModel":     {level: lister, filter: filterModel},
 	ingestAPI + "EmbeddingService/SetModel":     {level: admin, audited: true},
 	ingestAPI + "EmbeddingService/Embed":        {level: writer, unmetered: true},
 	ingestAPI + "EmbeddingService/ReadDocument": {level: reader, unmetered: true},
 
 	adminAPI + "AdminService/":           adminService,
 	adminAPI + "AdminService/Status":     {level: member, filter: filterStatus, diagnostic: true},
-	adminAPI + "AdminService/ListNodes":  {level: admin, diagnostic: true},
-	adminAPI + "AdminService/ListShards": {level: admin, diagnostic: true},
-	adminAPI + "AdminService/ListRepositories": {level: reader, check: checkListed,
+	adminAPI + "AdminService/ListNodes":  {level: monitor, diagnostic: true},
+	adminAPI + "AdminService/ListShards": {level: monitor, diagnostic: true},
+	adminAPI + "AdminService/ListRepositories": {level: lister, check: checkListed,
 		filter: filterRepositories},
 
 	adminAPI + "AuthService/":                  adminService,
 	adminAPI + "AuthService/WhoAmI":            {level: member},
 	adminAPI + "BackupService/":                adminService,
 	adminAPI + "PlacementService/":             adminService,
-	adminAPI + "PlacementService/GetPlacement": {level: admin, diagnostic: true},
+	adminAPI + "PlacementService/GetPlacement": {level: monitor, diagnostic: true},
 	adminAPI + "UpgradeService/":               adminService,
+
+	adminAPI + "BackupService/GetBackupStatus":    {level: monitor},
+	adminAPI + "BackupPinService/":                adminService,
+	adminAPI + "BackupPinService/ListBackupPins":  {level: monitor},
+	adminAPI + "UpgradeService/GetClusterVersion": {level: monitor},
 
 	adminAPI + "JobService/AddJob": {level: writer, check: checkAddJob, filter: filterJob,
 		audited: true},
-	adminAPI + "JobService/ListSources":  {level: reader, filter: filterSources},
+	adminAPI + "JobService/ListSources": {level: lister, check: checkListSources,
+		filter: filterSources},
 	adminAPI + "JobService/ForgetSource": {level: writer, check: checkForgetSource, audited: true},
 	adminAPI + "JobService/LeaseJob":     {level: admin, unmetered: true},
 	adminAPI + "JobService/RenewJob":     {level: admin, unmetered: true},
 	adminAPI + "JobService/EndJob":       {level: admin, unmetered: true},
 
 	operationsAPI:                    adminService,
-	operationsAPI + "ListOperations": {level: reader, filter: filterOperations},
-	operationsAPI + "GetOperation":   {level: reader, check: checkOperation, filter: filterOperation},
-	operationsAPI + "WaitOperation":  {level: reader, check: checkOperation, filter: filterOperation},
+	operationsAPI + "ListOperations": {level: lister, filter: filterOperations},
+	operationsAPI + "GetOperation":   {level: lister, check: checkOperation, filter: filterOperation},
+	operationsAPI + "WaitOperation":  {level: lister, check: checkOperation, filter: filterOperation},
 }
 
 const (
@@ -139,11 +147,15 @@ func (l level) admit(p *Principal) error {
 		return graph.Errorf(op, graph.KindForbidden, "this method has no access policy")
 	case l == graphWriter:
 		return p.RequireGraphWrite()
+	case (l == member || l == lister || l == monitor) && p.monitors():
+		return nil
+	case l == monitor:
+		return p.forbid("the monitor or admin role")
 	case l == admin && !p.IsAdmin():
 		return p.forbid("the admin role")
 	case l == writer && !p.has(access.Writer, anyPattern):
 		return p.forbid("the writer role")
-	case (l == reader || !p.Identified()) && !p.has(access.Reader, anyPattern):
+	case (l == reader || l == lister || !p.Identified()) && !p.has(access.Reader, anyPattern):
 		return p.forbid("the reader role")
 	}
 	return nil

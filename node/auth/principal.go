@@ -49,8 +49,11 @@ func (p *Principal) Identified() bool { return p != nil && p.Method != byNothing
 // IsAdmin reports whether the caller may do everything.
 func (p *Principal) IsAdmin() bool { return p == nil || !p.Enforced || p.holdsAdmin() }
 
-func (p *Principal) holdsAdmin() bool {
-	return slices.ContainsFunc(p.Grants, func(g access.Grant) bool { return g.Role == access.Admin })
+func (p *Principal) holdsAdmin() bool { return access.HasRole(p.Grants, access.Admin) }
+
+// monitors reports whether the caller may see the diagnostics and listings of the whole cluster.
+func (p *Principal) monitors() bool {
+	return p.IsAdmin() || access.HasRole(p.Grants, access.Monitor)
 }
 
 // has reports whether the caller is an admin, or has at least a role on a pattern that passes ok.
@@ -71,6 +74,14 @@ func (p *Principal) CanRead(repo string) bool {
 
 // ReadsAll reports whether the caller may read the whole graph, with what transactions created.
 func (p *Principal) ReadsAll() bool { return p.has(access.Reader, everything) }
+
+// RequireReadAll fails unless the caller may read the whole graph, which an action needs.
+func (p *Principal) RequireReadAll(action string) error {
+	if p.ReadsAll() {
+		return nil
+	}
+	return p.forbid("the reader role on '*' to %s", action)
+}
 
 // RequireWriter fails unless the caller may write some repository.
 func (p *Principal) RequireWriter() error { return writer.admit(p) }

@@ -1,8 +1,10 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
+	"log/slog"
 	"strings"
 	"time"
 
@@ -17,7 +19,8 @@ const maxTTL = 100 * 365 * 24 * time.Hour
 // Server implements AuthService.
 type Server struct {
 	adminv1.UnimplementedAuthServiceServer
-	Guard *Guard
+	Guard  *Guard
+	Logger *slog.Logger
 	// Propose applies a command of the meta group and returns once this node has applied it.
 	Propose func(context.Context, cluster.Command) ([]byte, error)
 	// Require fails unless the cluster version has a feature.
@@ -27,6 +30,11 @@ type Server struct {
 func (s *Server) change(ctx context.Context, c access.Change) error {
 	if err := s.Require(ctx, cluster.VersionAuth, "managing users"); err != nil {
 		return err
+	}
+	if g := cmp.Or(c.AddGrant, c.RemoveGrant); g != nil && g.Role == access.Monitor {
+		if err := s.Require(ctx, cluster.VersionMonitor, "the monitor role"); err != nil {
+			return err
+		}
 	}
 	_, err := s.Propose(ctx, &cluster.ChangeAccess{Change: c})
 	return err
@@ -102,7 +110,8 @@ func (s *Server) RevokeToken(ctx context.Context, req *adminv1.RevokeTokenReques
 		return nil, graph.Errorf(op, graph.KindInvalid, "that is neither an API token nor the id of one").
 			WithRemedy("see `cgctl auth token list`; a bootstrap token is replaced in its file")
 	}
-	return &adminv1.RevokeTokenResponse{}, s.change(ctx, access.Change{RemoveToken: id})
+	warnings, err := s.revoke(ctx, access.Change{RemoveToken: id})
+	return &adminv1.RevokeTokenResponse{Warnings: warnings}, err
 }
 
 // tokenID accepts a whole token in place of its id, and drops the secret. It returns "" for
@@ -124,8 +133,8 @@ func (s *Server) AddGrant(ctx context.Context, req *adminv1.AddGrantRequest) (
 // RemoveGrant implements AuthService.
 func (s *Server) RemoveGrant(ctx context.Context, req *adminv1.RemoveGrantRequest) (
 	*adminv1.RemoveGrantResponse, error) {
-	return &adminv1.RemoveGrantResponse{},
-		s.change(ctx, access.Change{RemoveGrant: grant(req.GetGrant())})
+	warnings, err := s.revoke(ctx, access.Change{RemoveGrant: grant(req.GetGrant())})
+	return &adminv1.RemoveGrantResponse{Warnings: warnings}, err
 }
 
 func grant(g *adminv1.Grant) *access.Grant {

@@ -1,13 +1,7 @@
 package backups
 
 import (
-	"cmp"
 	"context"
-	"crypto/sha256"
-	"fmt"
-	"slices"
-	"strings"
-	"time"
 
 	peerv1 "github.com/codegraphdb/codegraph/api/codegraph/peer/v1"
 	"github.com/codegraphdb/codegraph/backup"
@@ -15,15 +9,6 @@ import (
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/pace"
 	"github.com/codegraphdb/codegraph/node/reads"
-)
-
-// baseLifetime is how long a backup's timestamp stays pinned, so that the next backup can find
-// every deletion since. It covers a weekly schedule.
-const baseLifetime = 8 * 24 * time.Hour
-
-const (
-	basePin  = "backup-"
-	maxBases = 4 // locations with a pin; each delays garbage collection
 )
 
 // cut is one timestamp across the catalog and all shards.
@@ -145,24 +130,4 @@ func (t *task) uploadCatalog(ctx context.Context, c *cut) ([]backup.Block, error
 	size, _ := backup.Sum(blocks)
 	t.advance(0, size)
 	return blocks, err
-}
-
-// pinBase moves the location's pin. Without the pin, the next backup may have to be a full one.
-func (t *task) pinBase(ctx context.Context, at graph.Timestamp) {
-	name, now := fmt.Sprintf("%s%.8x", basePin, sha256.Sum256([]byte(t.Location))), time.Now()
-	err := t.propose(ctx, &cluster.RemovePin{Name: name})
-	others := slices.DeleteFunc(slices.Clone(t.state().Pins()), func(p cluster.Pin) bool {
-		return !strings.HasPrefix(p.Name, basePin)
-	})
-	if err == nil && len(others) >= maxBases {
-		oldest := slices.MinFunc(others, func(a, b cluster.Pin) int { return cmp.Compare(a.At, b.At) })
-		err = t.propose(ctx, &cluster.RemovePin{Name: oldest.Name})
-	}
-	if err == nil {
-		err = t.propose(ctx, &cluster.AddPin{Name: name, At: at, NowMillis: now.UnixMilli(),
-			ExpiresMillis: now.Add(baseLifetime).UnixMilli()})
-	}
-	if err != nil {
-		t.Logger.Warn("cannot pin the backup's timestamp", "backup", t.Backup, "err", err)
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync"
 
 	"google.golang.org/grpc"
 
@@ -41,10 +42,12 @@ type Deps struct {
 // Service is a node's part in backups and restores.
 type Service struct {
 	adminv1.UnimplementedBackupServiceServer
+	adminv1.UnimplementedBackupPinServiceServer
 	peerv1.UnimplementedUploadServiceServer
 	Deps
 
 	uploading chan struct{} // admits one shard at a time
+	pinning   sync.Mutex    // keeps a sweep from releasing a pin that a backup has just moved
 }
 
 // New returns the service. It fails if the key file is unusable.

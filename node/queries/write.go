@@ -1,7 +1,9 @@
 package queries
 
 import (
+	"cmp"
 	"context"
+	"errors"
 
 	"google.golang.org/grpc/metadata"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/wire"
 	"github.com/codegraphdb/codegraph/query"
+	"github.com/codegraphdb/codegraph/query/value"
 )
 
 // write runs a query that writes: each of its attempts makes a view of its own, in the place and
@@ -62,17 +65,15 @@ func (q *question) commit(ctx context.Context, req *queryv1.ExecuteRequest, inBa
 			return nil, 0, err
 		}
 		defer attempt.reading.Close()
+		attempt.env.Authorize = attempt.authorize
 		if out, err = attempt.env.Write(ctx, id, req.GetQuery(), params); err != nil {
-			return nil, 0, err
-		}
-		if err := attempt.authorize(ctx, out.Part); err != nil {
 			return nil, 0, err
 		}
 		trailer = attempt.trailer(out.Trailer)
 		return out.Part, attempt.env.Snapshot.Timestamp, nil
 	})
 	if err != nil {
-		return wire.Describe(err)
+		return wire.Describe(missingRight(ctx, err))
 	}
 	if out.Changes.VerticesDeleted+out.Changes.EdgesDeleted > 0 {
 		auth.Destructive(ctx)
@@ -111,6 +112,18 @@ func (q *question) authorize(ctx context.Context, part *graph.TxnPart) error {
 		}
 	}
 	return nil
+}
+
+// missingRight replaces a conflict that the caller could never resolve by the right that it lacks.
+func missingRight(ctx context.Context, err error) error {
+	caller := auth.From(ctx)
+	if graph.ReasonOf(err) == graph.ReasonUnclaimed { // a restricted view cannot check constraints
+		return cmp.Or(caller.RequireReadAll("set a key that a uniqueness constraint covers"), err)
+	}
+	if e, ok := errors.AsType[*value.Error](err); ok && e.Detail == value.DeleteConnectedNode {
+		return cmp.Or(caller.RequireGraphWrite(), err)
+	}
+	return err
 }
 
 func requestID(req *queryv1.ExecuteRequest) (id graph.TxnID, err error) {

@@ -52,6 +52,7 @@ func (b *batches) Commit(ctx context.Context, request graph.TxnID,
 			return nil, 0, err
 		}
 		defer attempt.reading.Close()
+		attempt.env.Authorize = attempt.authorize
 		part, err := run(attempt.env, id)
 		if err != nil {
 			return nil, 0, err
@@ -59,13 +60,13 @@ func (b *batches) Commit(ctx context.Context, request graph.TxnID,
 		for i := range part.Mutations {
 			deletes = deletes || part.Mutations[i].Kind == graph.MutateDelete
 		}
-		return part, attempt.env.Snapshot.Timestamp, attempt.authorize(ctx, part)
+		return part, attempt.env.Snapshot.Timestamp, nil
 	})
 	if err == nil && deletes {
 		auth.Destructive(ctx)
 	}
 	b.token = max(b.token, commit)
-	return err
+	return missingRight(ctx, err)
 }
 
 // Latest implements query.Committer.

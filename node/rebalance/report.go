@@ -71,6 +71,20 @@ func (s *Survey) nodeReports() (out []*adminv1.PlacementNode) {
 	return out
 }
 
+// Membership says how far a node has come in being drained or decommissioned.
+func Membership(state *cluster.Snapshot, node string, leads bool) string {
+	switch role := state.Policy().Role(node); {
+	case role == cluster.RoleLeaving && Holds(state, node) > 0:
+		return "decommissioning"
+	case role == cluster.RoleLeaving:
+		return "decommissioned"
+	case role == cluster.RoleDrained && leads:
+		return "draining"
+	default:
+		return string(role)
+	}
+}
+
 // GroupNames lists groups for people, e.g. "the meta group and shards 1, 4". They are sorted.
 func GroupNames(ids []uint64) string {
 	switch {

@@ -178,7 +178,7 @@ export function ClusterPage({ admin }: { admin: boolean }): VNode {
           )}
         </Await>
       </Card>
-      {admin ? <AdminCards /> : <Empty title="Replicas, rebalancing and backups need the admin role" />}
+      {admin ? <AdminCards /> : <Empty title="Replicas, rebalancing and backups need the admin or monitor role" />}
       <Card title="Jobs">
         <Await state={jobs}>
           {(data) => (

@@ -77,7 +77,7 @@ function Page({ name, identity }: { name: string; identity: Identity }): VNode {
     case "query":
       return <QueryPage />;
     case "cluster":
-      return <ClusterPage admin={!identity.enforced || identity.grants.some((grant) => grant.role === "admin")} />;
+      return <ClusterPage admin={!identity.enforced || identity.grants.some((grant) => ["admin", "monitor"].includes(grant.role))} />;
   }
   return <Empty title="There is no such page">Choose one from the menu above.</Empty>;
 }

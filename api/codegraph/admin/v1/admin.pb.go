@@ -342,7 +342,10 @@ type Node struct {
 	OpsAddress    string                 `protobuf:"bytes,11,opt,name=ops_address,json=opsAddress,proto3" json:"ops_address,omitempty"`
 	DiskFreeBytes uint64                 `protobuf:"varint,12,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
 	// Instruction set of the vector kernels: avx512, avx2, neon or go. Empty if unknown.
-	Simd          string `protobuf:"bytes,13,opt,name=simd,proto3" json:"simd,omitempty"`
+	Simd string `protobuf:"bytes,13,opt,name=simd,proto3" json:"simd,omitempty"`
+	// active, draining (it still leads groups), drained, decommissioning (it still has replicas) or
+	// decommissioned. Empty if the answering node is too old to tell.
+	Membership    string `protobuf:"bytes,14,opt,name=membership,proto3" json:"membership,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -464,6 +467,13 @@ func (x *Node) GetDiskFreeBytes() uint64 {
 func (x *Node) GetSimd() string {
 	if x != nil {
 		return x.Simd
+	}
+	return ""
+}
+
+func (x *Node) GetMembership() string {
+	if x != nil {
+		return x.Membership
 	}
 	return ""
 }
@@ -2108,7 +2118,7 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\x12unavailable_shards\x18\x0e \x03(\x04R\x11unavailableShards\x126\n" +
 	"\x17under_replicated_shards\x18\x0f \x03(\x04R\x15underReplicatedShards\x12\x1a\n" +
 	"\bwarnings\x18\x14 \x03(\tR\bwarnings\"\x12\n" +
-	"\x10ListNodesRequest\"\xff\x02\n" +
+	"\x10ListNodesRequest\"\x9f\x03\n" +
 	"\x04Node\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -2126,7 +2136,10 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\vops_address\x18\v \x01(\tR\n" +
 	"opsAddress\x12&\n" +
 	"\x0fdisk_free_bytes\x18\f \x01(\x04R\rdiskFreeBytes\x12\x12\n" +
-	"\x04simd\x18\r \x01(\tR\x04simd\"C\n" +
+	"\x04simd\x18\r \x01(\tR\x04simd\x12\x1e\n" +
+	"\n" +
+	"membership\x18\x0e \x01(\tR\n" +
+	"membership\"C\n" +
 	"\x11ListNodesResponse\x12.\n" +
 	"\x05nodes\x18\x01 \x03(\v2\x18.codegraph.admin.v1.NodeR\x05nodes\"-\n" +
 	"\x11ListShardsRequest\x12\x18\n" +

@@ -26,9 +26,9 @@ type Grant struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A user name, "oidc:SUBJECT", "group:NAME", or "anonymous" for callers without credentials.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// "reader", "writer" or "admin".
+	// "reader", "writer", "admin" or, from cluster version 3, "monitor".
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
-	// Pattern of repository names, in which * matches any text. Empty for admin.
+	// Pattern of repository names, in which * matches any text. Empty for admin and monitor.
 	Repos         string `protobuf:"bytes,3,opt,name=repos,proto3" json:"repos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -596,9 +596,11 @@ func (x *RevokeTokenRequest) GetId() string {
 	return ""
 }
 
-// RevokeTokenResponse is empty.
+// RevokeTokenResponse says whether an admin remains.
 type RevokeTokenResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Set if the last admin is gone or about to expire.
+	Warnings      []string `protobuf:"bytes,1,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -631,6 +633,13 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
 	return file_codegraph_admin_v1_auth_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *RevokeTokenResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 // AddGrantRequest has the grant.
@@ -760,9 +769,11 @@ func (x *RemoveGrantRequest) GetGrant() *Grant {
 	return nil
 }
 
-// RemoveGrantResponse is empty.
+// RemoveGrantResponse says whether an admin remains.
 type RemoveGrantResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Set if the last admin is gone or about to expire.
+	Warnings      []string `protobuf:"bytes,1,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -795,6 +806,13 @@ func (x *RemoveGrantResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use RemoveGrantResponse.ProtoReflect.Descriptor instead.
 func (*RemoveGrantResponse) Descriptor() ([]byte, []int) {
 	return file_codegraph_admin_v1_auth_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *RemoveGrantResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 var File_codegraph_admin_v1_auth_proto protoreflect.FileDescriptor
@@ -833,14 +851,16 @@ const file_codegraph_admin_v1_auth_proto_rawDesc = "" +
 	"\x05token\x18\x01 \x01(\v2\x19.codegraph.admin.v1.TokenR\x05token\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\tR\x06secret\"$\n" +
 	"\x12RevokeTokenRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\x15\n" +
-	"\x13RevokeTokenResponse\"B\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"1\n" +
+	"\x13RevokeTokenResponse\x12\x1a\n" +
+	"\bwarnings\x18\x01 \x03(\tR\bwarnings\"B\n" +
 	"\x0fAddGrantRequest\x12/\n" +
 	"\x05grant\x18\x01 \x01(\v2\x19.codegraph.admin.v1.GrantR\x05grant\"\x12\n" +
 	"\x10AddGrantResponse\"E\n" +
 	"\x12RemoveGrantRequest\x12/\n" +
-	"\x05grant\x18\x01 \x01(\v2\x19.codegraph.admin.v1.GrantR\x05grant\"\x15\n" +
-	"\x13RemoveGrantResponse2\x92\x05\n" +
+	"\x05grant\x18\x01 \x01(\v2\x19.codegraph.admin.v1.GrantR\x05grant\"1\n" +
+	"\x13RemoveGrantResponse\x12\x1a\n" +
+	"\bwarnings\x18\x01 \x03(\tR\bwarnings2\x92\x05\n" +
 	"\vAuthService\x12O\n" +
 	"\x06WhoAmI\x12!.codegraph.admin.v1.WhoAmIRequest\x1a\".codegraph.admin.v1.WhoAmIResponse\x12R\n" +
 	"\aGetAuth\x12\".codegraph.admin.v1.GetAuthRequest\x1a#.codegraph.admin.v1.GetAuthResponse\x12g\n" +
