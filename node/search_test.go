@@ -181,7 +181,7 @@ func TestReplicasSearchAlike(t *testing.T) {
 	}
 	for !cutBehind(t, rest, 1, lost.LastIndex()) {
 		im := begin(rest[0], "filler", "1")
-		stream(im, withRepo(im, wide("big", 400<<10)), 4)
+		stream(im, withRepo(im, wide("big", 400<<10)), 1)
 		token = im.commit().GetToken()
 	}
 	back, o := away.again(gossipAddrs(rest...)...), testOptions(t, "d")

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	ingestv1 "github.com/codegraphdb/codegraph/api/codegraph/ingest/v1"
@@ -51,7 +50,8 @@ func stream(im *importing, f *graph.OwnerFacts, perBatch int) *ingestv1.Shard {
 }
 
 // cutBehind tells whether the logs of a shard begin well behind what a node had when it died: what
-// was on its way to its disk then is there when it starts again.
+// was on its way to its disk then is there when it starts again. So is one request of up to 128
+// entries, which the leader may have built before the cut and queued for the node.
 func cutBehind(t *testing.T, nodes []*testNode, id, had uint64) bool {
 	t.Helper()
 	for _, n := range nodes {
@@ -59,7 +59,7 @@ func cutBehind(t *testing.T, nodes []*testNode, id, had uint64) bool {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if first <= had+17 {
+		if first <= had+17+128 {
 			return false
 		}
 	}
@@ -88,12 +88,9 @@ func TestFollowerCatchesUpBySnapshot(t *testing.T) {
 	var token uint64
 	for revision := 2; home == 0 || !cutBehind(t, rest, home, replicas[home].LastIndex()); revision++ {
 		im := begin(rest[0], "r", fmt.Sprint(revision))
-		home = stream(im, withRepo(im, wide("big", 400<<10)), 4).GetId()
+		home = stream(im, withRepo(im, wide("big", 400<<10)), 1).GetId()
 		token = im.commit().GetToken()
 	}
-	// A message that was made before may wait for the node with all that it lacks, until its deadline
-	// (transport.Timeouts.Append).
-	time.Sleep(11 * time.Second)
 	back := away.again(gossipAddrs(rest...)...)
 	ready(t, back)
 	eventually.Nil(t, "a snapshot is installed", func() error {
