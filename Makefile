@@ -283,6 +283,10 @@ bench-rebalance: build ## measure reads during moves and writes during a split: 
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@$(GO) run ./bench rebalance -inputs '$(INPUTS)' $(filter-out .,$(REPO))
 
+.PHONY: bench-writes
+bench-writes: build ## time each kind of write at n and 10n rows: ROWS=n ONLY=regexp
+	@$(GO) run ./bench writes -only '$(ONLY)' $(if $(ROWS),-rows '$(ROWS)')
+
 .PHONY: bench-budget
 bench-budget: build ## measure how a query over its memory budget affects other clients: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi

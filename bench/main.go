@@ -23,6 +23,7 @@ const usage = `usage: bench ingest [flags] [DIR...]
        bench drift [flags] [MANAGER:MODULE...]
        bench backup [flags] [DIR]
        bench rebalance [flags] [DIR]
+       bench writes [flags]
        bench budget [flags] [DIR]
        bench search [flags] [DIR]
        bench gateway [flags]
@@ -38,7 +39,8 @@ and waits until a strong read sees them. drift walks through published versions 
 compares incremental runs with clean ones. budget asks for more memory than a query may have, and
 measures what others notice. query asks nodes and other databases about the call graph of
 directories. search measures ranked search. gateway compares HTTP with gRPC, and the main MCP tool
-with that of another code graph. All print figures; the last line is JSON.
+with that of another code graph. writes times each kind of write at n and 10n rows. All print
+figures; the last line is JSON.
 `
 
 func main() {
@@ -73,6 +75,8 @@ func main() {
 		missed, err = backupCommand(ctx, args)
 	case "rebalance":
 		missed, err = rebalanceCommand(ctx, args)
+	case "writes":
+		missed, err = writesCommand(ctx, args)
 	case "budget":
 		missed, err = budgetCommand(ctx, args)
 	case "search":
