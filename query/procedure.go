@@ -23,7 +23,7 @@ var builtins = func() map[string]*builtin {
 	out := map[string]*builtin{}
 	for _, b := range slices.Concat(showProcedures(), surveyProcedures(),
 		schemaProcedures(), codeProcedures(), searchProcedures(), analysisProcedures(),
-		catalogProcedures()) {
+		catalogProcedures(), clientProcedures()) {
 		out[b.Name], signatures[b.Name] = &b, &b.Procedure
 	}
 	return out
@@ -69,11 +69,6 @@ func schemaProcedures() []builtin {
 		procedureOf("db.labels", 0, nil, text("label"), listLabels),
 		procedureOf("db.relationshipTypes", 0, nil, text("relationshipType"), listTypes),
 		procedureOf("db.propertyKeys", 0, nil, text("propertyKey"), listProperties),
-		procedureOf("dbms.components", 0, nil, []check.Field{field("name", check.String),
-			field("versions", check.List), field("edition", check.String)},
-			func(_ *call, p *ProcedureCall) error {
-				return p.Yield("codegraph", []any{}, "community")
-			}),
 	}
 }
 
