@@ -39,6 +39,8 @@ const (
 	VersionMonitor = Version3
 	// VersionPinOrigin records the backup that a pin belongs to.
 	VersionPinOrigin = Version3
+	// VersionKeyHolders extends uniqueness constraints to symbols that an ingest may bring back.
+	VersionKeyHolders = Version3
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = Version3

@@ -23,6 +23,11 @@ const (
 	IndexLabelled Index = 35
 )
 
+// IndexHolders is the scan of a KeySet that also finds absent symbols: those that Cypher labelled
+// and an ingest removed. They have an id, labels and properties, but no key. A set without keys
+// finds only absent symbols, with any key. It needs cluster version 3.
+const IndexHolders Index = 36
+
 // Declared reports whether rows of the index belong to declared indexes.
 func (ix Index) Declared() bool { return ix >= IndexProperty && ix <= IndexHeldKeys }
 
@@ -185,10 +190,20 @@ type IndexPart struct {
 	Keys    []KeySet   // validated and held in all shards
 	Catalog []byte     // if not empty, the encoded catalog that replaces that of every bucket
 	Reindex []VertexID // whose entries are brought in line with the catalog
+	Unlabel []Unlabel  // needs cluster version 3
+}
+
+// Unlabel removes a label from an absent symbol, whose unique key another vertex has taken. It
+// names the symbol by id, because an absent symbol's key is not stored.
+type Unlabel struct {
+	Vertex VertexID
+	Label  string
 }
 
 // Empty reports whether there is nothing to do.
-func (p *IndexPart) Empty() bool { return len(p.Keys)+len(p.Catalog)+len(p.Reindex) == 0 }
+func (p *IndexPart) Empty() bool {
+	return len(p.Keys)+len(p.Catalog)+len(p.Reindex)+len(p.Unlabel) == 0
+}
 
 // Everywhere reports whether it concerns all shards.
 func (p *IndexPart) Everywhere() bool { return len(p.Keys)+len(p.Catalog) > 0 }
@@ -196,6 +211,9 @@ func (p *IndexPart) Everywhere() bool { return len(p.Keys)+len(p.Catalog) > 0 }
 func (p *IndexPart) locks(slots SlotRange, shared, exclusive func(string)) {
 	for _, id := range p.Reindex {
 		shared(vertexLock(id, "p"))
+	}
+	for _, u := range p.Unlabel {
+		exclusive(vertexLock(u.Vertex, "p"))
 	}
 	for b := int(slots.Lo >> 8); len(p.Catalog) > 0 && b <= int(slots.Hi>>8); b++ {
 		exclusive(vertexLock(CatalogID(byte(b)), "p"))
@@ -206,13 +224,27 @@ func (e *encoder) indexPart(p *IndexPart) {
 	e.Raw(EncodeKeySets(p.Keys))
 	e.Bytes(p.Catalog)
 	e.Bytes(AppendIDs(nil, p.Reindex))
+	if len(p.Unlabel) == 0 {
+		return
+	}
+	e.Uint(uint64(len(p.Unlabel)))
+	for _, u := range p.Unlabel {
+		e.id(u.Vertex)
+		e.String(u.Label)
+	}
 }
 
-func (d *decoder) indexPart() IndexPart {
+func (d *decoder) indexPart(unlabels bool) IndexPart {
 	p := IndexPart{Keys: d.keySets(), Catalog: []byte(d.String())}
 	_, bad := DecodeCatalog(p.Catalog)
 	var err error
-	if p.Reindex, err = DecodeIDs(d.Bytes()); err != nil || bad != nil || p.Empty() {
+	p.Reindex, err = DecodeIDs(d.Bytes())
+	if unlabels {
+		for range d.Count(idLen + 1) {
+			p.Unlabel = append(p.Unlabel, Unlabel{d.id(), d.text()})
+		}
+	}
+	if err != nil || bad != nil || p.Empty() || unlabels && len(p.Unlabel) == 0 {
 		d.Fail()
 	}
 	return p

@@ -110,6 +110,9 @@ func (s *KeySet) at(i int) string {
 	return s.keys[i*width : (i+1)*width]
 }
 
+// Empty reports whether the set has no keys.
+func (s *KeySet) Empty() bool { return s.keys == "" }
+
 // Has reports whether a key is in the set.
 func (s *KeySet) Has(key string) bool {
 	_, found := sort.Find(s.len(), func(i int) int { return strings.Compare(key, s.at(i)) })
@@ -141,6 +144,13 @@ func (s *KeySet) Entries(index *IndexDef) []string {
 // Scan returns the scan for the vertices that the set finds.
 func (s *KeySet) Scan() *ScanSpec {
 	return &ScanSpec{Index: IndexKeys, Value: string(EncodeKeySets([]KeySet{*s}))}
+}
+
+// Holders is Scan for IndexHolders.
+func (s *KeySet) Holders() *ScanSpec {
+	spec := s.Scan()
+	spec.Index = IndexHolders
+	return spec
 }
 
 // EncodeKeySets returns the stored form of key sets.

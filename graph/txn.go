@@ -186,6 +186,8 @@ func (p *TxnPart) Primary() Slot {
 		return p.Reads[0].Vertex.Slot()
 	case len(p.Index.Reindex) > 0:
 		return p.Index.Reindex[0].Slot()
+	case len(p.Index.Unlabel) > 0:
+		return p.Index.Unlabel[0].Vertex.Slot()
 	}
 	return 0
 }
@@ -211,6 +213,9 @@ func (p *TxnPart) Slots() (r SlotRange, ok bool) {
 	}
 	for _, id := range p.Index.Reindex {
 		add(id.Slot())
+	}
+	for _, u := range p.Index.Unlabel {
+		add(u.Vertex.Slot())
 	}
 	return r, ok
 }

@@ -8,6 +8,9 @@ const partFormat = 2 // has dates, times and durations
 // indexPartFormat is that of a part with an IndexPart, which follows the locks.
 const indexPartFormat = 3
 
+// unlabelFormat is that of a part whose IndexPart ends with labels to remove.
+const unlabelFormat = 4
+
 // part writes what a transaction does in one shard.
 //
 //	+-----+--------------+-----------+----------+----------+
@@ -18,9 +21,13 @@ const indexPartFormat = 3
 //	read:  kind id16, then out1 type | index1 value
 //	lock:  exclusive1 key
 func (e *encoder) part(p *TxnPart) {
-	if p.Index.Empty() {
+	switch {
+	case p.Index.Empty():
 		e.Byte(partFormat)
-	} else {
+	case len(p.Index.Unlabel) > 0:
+		e.Byte(unlabelFormat)
+		defer e.indexPart(&p.Index)
+	default:
 		e.Byte(indexPartFormat)
 		defer e.indexPart(&p.Index)
 	}
@@ -72,7 +79,8 @@ func (e *encoder) check(c *Check) {
 // part reads what the encoder wrote and refuses what can never be carried out.
 func (d *decoder) part(op string) (*TxnPart, error) {
 	const what = "transaction"
-	indexed := len(d.B) > 0 && d.B[0] == indexPartFormat
+	unlabels := len(d.B) > 0 && d.B[0] == unlabelFormat
+	indexed := unlabels || len(d.B) > 0 && d.B[0] == indexPartFormat
 	if indexed {
 		d.Byte()
 	} else if err := d.checkVersion(op, what, partFormat); err != nil {
@@ -92,7 +100,7 @@ func (d *decoder) part(op string) (*TxnPart, error) {
 		p.Locks = append(p.Locks, LockRequest{Exclusive: d.strictBool(), Vertex: d.ref()})
 	}
 	if indexed {
-		p.Index = d.indexPart()
+		p.Index = d.indexPart(unlabels)
 	}
 	if err := d.done(op, what); err != nil {
 		return nil, err

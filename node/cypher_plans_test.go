@@ -19,6 +19,24 @@ import (
 	"github.com/codegraphdb/codegraph/query"
 )
 
+// replace writes the difference between a file's stored manifest and f, and returns f's manifest.
+func (im *importing) replace(stored []graph.Row, f *graph.OwnerFacts) []graph.Row {
+	rows, err := graph.Diff(stored, f)
+	if err != nil {
+		im.t.Fatal(err)
+	}
+	im.each(func(s *ingestv1.Shard) (err error) {
+		own := slices.DeleteFunc(slices.Clone(rows), func(r graph.Row) bool {
+			return im.shardOf(r.Key).GetId() != s.GetId()
+		})
+		if len(own) > 0 {
+			_, err = im.send(s, im.batch(s, own))
+		}
+		return err
+	})
+	return slices.DeleteFunc(f.Rows(), func(r graph.Row) bool { return r.Key[0] != graph.RowOwner })
+}
+
 // mixedGraph gives a node ingested, external, deleted, annotated and user-created vertices.
 func mixedGraph(n *testNode) {
 	sprintf := function("fmt", "Sprintf")
@@ -30,21 +48,8 @@ func mixedGraph(n *testNode) {
 		export := graph.ExportName{Manager: graph.ManagerPython, Path: []string{"lib"}}
 		f.Edges = append(f.Edges, graph.Edge{Src: graph.IDOf(export.Child("b").Key()), // no scan finds it
 			Type: graph.ExportOf, DstKey: export.Child("Plain").Key(), DstForeign: true})
-		rows, err := graph.Diff(stored, f)
-		if err != nil {
-			n.t.Fatal(err)
-		}
-		im.each(func(s *ingestv1.Shard) (err error) {
-			own := slices.DeleteFunc(slices.Clone(rows), func(r graph.Row) bool {
-				return im.shardOf(r.Key).GetId() != s.GetId()
-			})
-			if len(own) > 0 {
-				_, err = im.send(s, im.batch(s, own))
-			}
-			return err
-		})
+		stored = im.replace(stored, f)
 		im.commit()
-		stored = slices.DeleteFunc(f.Rows(), func(r graph.Row) bool { return r.Key[0] != graph.RowOwner })
 	}
 	revision("1", "Moved", "Gone", "Typed", "Plain")
 	for _, statement := range []string{

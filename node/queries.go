@@ -37,7 +37,8 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 	}
 	src := f.node.reads.Open(view, reads.Options{Partial: o.GetAllowPartial(),
 		Priority: o.GetPriority()})
-	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable}
+	snap := &query.Snapshot{Timestamp: view.At, Token: view.At, Unavailable: src.Unavailable,
+		Holders: f.node.meta.state.Snapshot().Version() >= cluster.VersionKeyHolders}
 	for _, r := range view.Revisions() {
 		rev := query.Revision{Repo: r.Repo, Name: r.Name,
 			Revision: r.Revision.Revision, Timestamp: r.Commit, Files: r.Stats.Files,

@@ -235,7 +235,7 @@ func (c *schemaChange) reindex(ctx context.Context, verify bool) error {
 	}
 	seen := map[string][]graph.VertexID{}
 	spec := &graph.ScanSpec{Index: graph.IndexLabelled, Value: c.index.Label}
-	return src.Scan(ctx, spec, func(found []graph.Vertex) error {
+	err = src.Scan(ctx, spec, func(found []graph.Vertex) error {
 		for batch := range slices.Chunk(found, reindexBatch) {
 			ids := make([]graph.VertexID, len(batch))
 			for i := range batch {
@@ -254,6 +254,15 @@ func (c *schemaChange) reindex(ctx context.Context, verify bool) error {
 			}
 		}
 		return nil
+	})
+	if err != nil || !verify {
+		return err
+	}
+	return c.to.Commit(ctx, graph.TxnID{}, func(e *Env, _ graph.TxnID) (*graph.TxnPart, error) {
+		if !e.Snapshot.Holders {
+			return &graph.TxnPart{}, nil
+		}
+		return unlabelAbsent(ctx, src, c.index, seen)
 	})
 }
 

@@ -80,9 +80,9 @@ func (e *Env) writtenVertices(ctx context.Context, part *graph.TxnPart) ([]writt
 func (e *Env) claim(ctx context.Context, d *graph.IndexDef, written []writtenVertex,
 	part *graph.TxnPart) error {
 	var keys []string
-	taken, own := keyValues{}, map[graph.VertexID]bool{}
+	taken, own := keyValues{}, map[graph.VertexID]*writtenVertex{}
 	for i := range written {
-		own[written[i].before.ID] = true
+		own[written[i].before.ID] = &written[i]
 		old, values := d.Values(&written[i].before), d.Values(&written[i].after)
 		if values == nil || slices.EqualFunc(old, values, graph.EqualValues) {
 			continue
@@ -103,10 +103,43 @@ func (e *Env) claim(ctx context.Context, d *graph.IndexDef, written []writtenVer
 	set := graph.NewKeySet(d.Keyed, keys)
 	set.Claim = true
 	part.Index.Keys = append(part.Index.Keys, set)
-	return e.Source.Scan(ctx, set.Scan(), func(found []graph.Vertex) error {
+	spec := set.Scan()
+	if e.Snapshot.Holders {
+		spec = set.Holders()
+	}
+	return e.Source.Scan(ctx, spec, func(found []graph.Vertex) error {
 		for i := range found {
-			if values := d.Values(&found[i]); values != nil && !own[found[i].ID] && taken.has(values) {
+			values, mine := d.Values(&found[i]), own[found[i].ID]
+			switch absent := found[i].Key == ""; {
+			case values == nil || !taken.has(values):
+			case absent && (mine == nil || d.Values(&mine.after) == nil):
+				part.Index.Unlabel = append(part.Index.Unlabel,
+					graph.Unlabel{Vertex: found[i].ID, Label: d.Label})
+			case mine == nil:
 				return violation(d, values)
+			}
+		}
+		return nil
+	})
+}
+
+// unlabelAbsent returns the transaction that removes the label of a new constraint from the absent
+// symbols that would come back as duplicates. Present lists the other vertices of src, by key.
+func unlabelAbsent(ctx context.Context, src Source, d *graph.IndexDef,
+	present map[string][]graph.VertexID) (*graph.TxnPart, error) {
+	part, absent, all := &graph.TxnPart{}, keyValues{}, graph.NewKeySet(d.Keyed, nil)
+	return part, src.Scan(ctx, all.Holders(), func(found []graph.Vertex) error {
+		for i := range found {
+			values := d.Values(&found[i])
+			rivals, err := src.Lookup(ctx, present[graph.HashKey(values...)], false)
+			if err != nil {
+				return err
+			}
+			if !absent.add(values) || slices.ContainsFunc(rivals, func(v graph.Vertex) bool {
+				return slices.EqualFunc(values, d.Values(&v), graph.EqualValues)
+			}) {
+				part.Index.Unlabel = append(part.Index.Unlabel,
+					graph.Unlabel{Vertex: found[i].ID, Label: d.Label})
 			}
 		}
 		return nil

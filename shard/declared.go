@@ -27,6 +27,19 @@ func (a *applier) catalog() (graph.Catalog, error) {
 // forgetCatalog makes the next transaction wait for the batch and read the catalog again.
 func (a *applier) forgetCatalog() { a.st.catalog, a.mixed = nil, true }
 
+// unlabel removes labels from absent symbols (S18).
+func (x *evaluation) unlabel() error {
+	for _, u := range x.part.Index.Unlabel {
+		symbol := graph.Ref{ID: u.Vertex, Key: u.Vertex.String()} // the key is only for messages
+		m := &graph.Mutation{Kind: graph.MutateSet, On: graph.Element{Vertex: symbol},
+			DropLabels: []string{u.Label}}
+		if err := x.overlay(m, graph.OverlayRowKey(u.Vertex)); err != nil || x.refused != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // declared adds the rows of declared indexes: entries for the vertices that are written or
 // reindexed, and a new catalog (S17).
 func (x *evaluation) declared() error {

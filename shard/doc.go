@@ -50,6 +50,8 @@
 //	S17 Every bucket has the catalog of declared indexes, and one transaction changes all copies. A
 //	    vertex's entries are written with it. A key under a uniqueness constraint is written only by
 //	    a transaction that claims it.
+//	S18 A transaction that takes the unique key of an absent symbol removes that symbol's label, so
+//	    no import can bring back a duplicate.
 //
 // # Keys
 //

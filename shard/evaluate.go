@@ -38,8 +38,8 @@ func (a *applier) evaluate(id graph.TxnID, start graph.Timestamp, part *graph.Tx
 	x := &evaluation{a: a, txn: id, start: start, part: part, slots: slots,
 		held: part.HeldLocks(slots), rows: map[string][]byte{}, found: map[string][]byte{},
 		left: maxRead}
-	for _, step := range []func() error{x.locks, x.checks, x.reads, x.keys, x.mutations, x.loose,
-		x.index, x.keyHolders, x.declared} {
+	for _, step := range []func() error{x.locks, x.checks, x.reads, x.keys, x.mutations, x.unlabel,
+		x.loose, x.index, x.keyHolders, x.declared} {
 		if err := step(); err != nil || x.refused != nil {
 			return x, err
 		}

@@ -79,7 +79,8 @@ func (v *View) scanCatalog() ([]graph.Vertex, []byte, error) {
 	return []graph.Vertex{graph.CatalogVertex(value)}, nil, nil
 }
 
-// scanKeys is Scan for graph.IndexKeys and graph.IndexLabelled. Its cursor is the last id returned.
+// scanKeys is Scan for graph.IndexKeys, graph.IndexHolders and graph.IndexLabelled. Its cursor is
+// the last id returned.
 func (v *View) scanKeys(ctx context.Context, spec *graph.ScanSpec) ([]graph.Vertex, []byte, error) {
 	list, fetch, err := v.keyScan(ctx, spec)
 	if err != nil {
@@ -137,10 +138,24 @@ func (v *View) keyScan(ctx context.Context, spec *graph.ScanSpec) (
 	}
 	catalog, err := graph.DecodeCatalog(value)
 	f := &keyFinder{set: &sets[0]}
+	holders := spec.Index == graph.IndexHolders && v.scope == nil
+	anyKey := holders && f.set.Empty()
+	if anyKey {
+		catalog = nil // an index serves only given keys
+	}
 	return func(b byte) ([]graph.VertexID, error) { return f.candidates(rows.it, b, catalog) },
 		func(id graph.VertexID) ([]graph.Vertex, error) {
 			found, err := v.Lookup(ctx, []graph.VertexID{id}, spec.Doc)
-			if err != nil || !f.set.Finds(&found[0]) {
+			absent := err == nil && holders && found[0].Kind == graph.KindNone
+			if absent {
+				found[0].Kind = graph.Custom
+				err = v.overlay(&found[0])
+			}
+			wanted := err == nil && f.set.Finds(&found[0])
+			if anyKey {
+				wanted = absent && err == nil && f.set.Values(&found[0]) != nil
+			}
+			if !wanted {
 				return nil, err
 			}
 			return found, nil

@@ -45,6 +45,9 @@ func (b *batched) take(t *graph.OnePhase) (apart bool) {
 	for _, id := range t.Part.Index.Reindex {
 		b.touch([16]byte(id), &apart)
 	}
+	for _, u := range t.Part.Index.Unlabel {
+		b.touch([16]byte(u.Vertex), &apart)
+	}
 	return apart && !t.Part.ReadsIndex()
 }
 

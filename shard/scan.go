@@ -19,7 +19,8 @@ func (v *View) Scan(ctx context.Context, spec *graph.ScanSpec) ([]graph.Vertex, 
 	switch {
 	case spec.Index.Derived():
 		return v.scanDerived(ctx, spec)
-	case spec.Index == graph.IndexKeys, spec.Index == graph.IndexLabelled:
+	case spec.Index == graph.IndexKeys, spec.Index == graph.IndexLabelled,
+		spec.Index == graph.IndexHolders:
 		return v.scanKeys(ctx, spec)
 	case spec.Index == graph.IndexCatalog:
 		return v.scanCatalog()

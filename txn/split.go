@@ -48,6 +48,10 @@ func Split(p *graph.TxnPart, shards []graph.ShardRange) ([]Part, error) {
 		t := at(id.Slot())
 		t.Index.Reindex = append(t.Index.Reindex, id)
 	}
+	for _, u := range p.Index.Unlabel {
+		t := at(u.Vertex.Slot())
+		t.Index.Unlabel = append(t.Index.Unlabel, u)
+	}
 	if lost != nil {
 		return nil, lost
 	}

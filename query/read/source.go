@@ -87,6 +87,8 @@ type Snapshot struct {
 	Revisions []Revision // sorted by name
 	// Unavailable names the shards that could not be read so far; nil stands for none.
 	Unavailable func() []string
+	// Holders is set if the source serves graph.IndexHolders and applies graph.Unlabel.
+	Holders bool
 }
 
 // Revision is the ingested state of one repository.
