@@ -18,6 +18,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/node/backups"
+	"github.com/codegraphdb/codegraph/node/builds"
 	"github.com/codegraphdb/codegraph/node/closed"
 	"github.com/codegraphdb/codegraph/node/datadir"
 	"github.com/codegraphdb/codegraph/node/embedding"
@@ -90,6 +91,7 @@ type components struct {
 	integrity *integrity.Keeper
 	queries   *queries.Server
 	backups   *backups.Service
+	builds    *builds.Manager
 	tracer    *tracing.Tracer
 }
 
@@ -129,6 +131,7 @@ func Start(opts Options) (*Node, error) {
 	n.tasks.Go(func() { n.run(ctx) })
 	n.tasks.Go(func() { n.runHealth(ctx) })
 	n.tasks.Go(func() { n.runSecurity(ctx) })
+	n.tasks.Go(func() { n.builds.Run(ctx) })
 	n.logger.Info("node started", "node", n.id(), "client", n.servers.clientL.Addr().String(),
 		"peer", n.servers.peerL.Addr().String(), "ops", n.servers.opsL.Addr().String(),
 		"tls", opts.Secure(), "simd", vector.Tier())

@@ -9,6 +9,7 @@ import (
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph/statistics"
 	"github.com/codegraphdb/codegraph/node/admission"
+	"github.com/codegraphdb/codegraph/node/builds"
 	"github.com/codegraphdb/codegraph/node/queries"
 	"github.com/codegraphdb/codegraph/node/reads"
 	"github.com/codegraphdb/codegraph/query"
@@ -23,8 +24,9 @@ const leastQueryMemory = 64 << 20
 // openQueries makes what answers questions. All of them together may hold a quarter of the node's
 // memory: the rest is for storage, caches, and what the collector has not freed yet.
 func (n *Node) openQueries() {
+	n.builds = builds.New(forBuilds{n}, n.logger)
 	n.queries = queries.NewServer(queries.Options{Cluster: forQueries{n}, Node: n.id(),
-		Txns:   n.txns,
+		Txns: n.txns, AwaitBuild: n.builds.Await,
 		Logger: n.logger, Bounds: admission.BoundsFor(runtime.GOMAXPROCS(0)),
 		Memory: max(n.opts.MemoryLimit/4, leastQueryMemory), Slow: n.opts.SlowQuery})
 }

@@ -82,6 +82,7 @@ func (n *Node) serve() {
 	peerv1.RegisterReplicaServiceServer(n.servers.peer, &replicaServer{node: n})
 	peerv1.RegisterQueriesServiceServer(n.servers.peer, &queries.Peer{Server: n.queries})
 	peerv1.RegisterModelServiceServer(n.servers.peer, &embeddingServer{node: n})
+	peerv1.RegisterDiagnosticsServiceServer(n.servers.peer, &diagnosticsServer{node: n})
 	peerv1.RegisterUploadServiceServer(n.servers.peer, n.backups)
 	n.serveIntegrity()
 	n.trans.Register(n.servers.peer)

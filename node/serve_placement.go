@@ -22,11 +22,14 @@ type placementServer struct {
 // GetPlacement implements PlacementService.
 func (s *placementServer) GetPlacement(ctx context.Context, _ *adminv1.GetPlacementRequest) (
 	*adminv1.GetPlacementResponse, error) {
+	diagnosis := diagnose(ctx, s.node)
 	soon, cancel := context.WithTimeout(ctx, askNode)
 	stale := s.node.waitReadIndex(soon)
 	cancel()
 	out := s.report(ctx, s.node.settledSurvey(ctx))
-	out.Warnings = s.node.securityWarnings()
+	problems, warnings := diagnosis()
+	out.Problems = append(problems, out.Problems...)
+	out.Warnings = append(s.node.securityWarnings(), warnings...)
 	if out.Stale = stale != nil; out.Stale {
 		out.Problems = append(out.Problems, &adminv1.Problem{
 			Text:   "node " + s.node.id() + " cannot reach the meta leader; its report may be out of date",

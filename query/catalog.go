@@ -30,6 +30,9 @@ func (e *Env) catalog(ctx context.Context, near graph.Slot) (c graph.Catalog, er
 	return c, err
 }
 
+// Catalog returns the declared indexes.
+func (e *Env) Catalog(ctx context.Context) (graph.Catalog, error) { return e.catalog(ctx, 0) }
+
 // planIndexed is plan with the declared indexes. It reads them only if one could serve the query.
 func (e *Env) planIndexed(ctx context.Context, text string, params map[string]Value,
 	o plan.Options) (*plan.Query, error) {

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ import (
 )
 
 // SchemaError is the error of Execute for a statement that creates or drops an index or a
-// constraint: Run runs it. It is an ErrWrites.
+// constraint: Begin starts it. It is an ErrWrites.
 type SchemaError struct{ command *ast.SchemaCommand }
 
 // Error implements error.
@@ -34,24 +35,62 @@ func schemaOr(text string, mistake error) error {
 	return mistake
 }
 
-// Run runs the statement as a series of transactions, beside other writes. If it is cut short, the
-// index is left unused, and the same statement goes on from there. The request must not be zero.
-func (s *SchemaError) Run(ctx context.Context, request graph.TxnID, params map[string]Value,
-	to Committer) error {
+// Begin records the statement in the catalog and returns the index, or nil if there is nothing to
+// do. BuildIndex finishes a populating index and RemoveIndex any other. Both can be repeated, also
+// concurrently. The request must not be zero.
+func (s *SchemaError) Begin(ctx context.Context, request graph.TxnID, params map[string]Value,
+	to Committer) (*graph.IndexDef, error) {
 	c := &schemaChange{SchemaCommand: *s.command, to: to, noun: "index"}
 	if c.Constraint {
 		c.noun = "constraint"
 	}
 	if c.NameParam != "" {
 		if c.Name, _ = params[c.NameParam].(string); c.Name == "" {
-			return graph.Errorf(opExecute, graph.KindInvalid, "parameter $%s must be the name of the %s",
-				c.NameParam, c.noun)
+			return nil, graph.Errorf(opExecute, graph.KindInvalid,
+				"parameter $%s must be the name of the %s", c.NameParam, c.noun)
 		}
 	}
+	var err error
 	if c.Drop {
-		return c.drop(ctx)
+		err = c.drop(ctx)
+	} else {
+		err = c.create(ctx, request)
 	}
-	return c.create(ctx, request)
+	return c.index, err
+}
+
+// ErrIndexDropped is in the chain of the error of BuildIndex if the index was dropped meanwhile.
+var ErrIndexDropped = errors.New("it was dropped while it was being built")
+
+// BuildIndex fills a populating index and puts it online. If a constraint finds duplicates, it is
+// retired for RemoveIndex to finish, and the error has graph.ReasonConstraint.
+func BuildIndex(ctx context.Context, d *graph.IndexDef, to Committer) error {
+	c := &schemaChange{to: to, index: d, building: true}
+	found := c.reindex(ctx, d.Unique)
+	if graph.ReasonOf(found) != graph.ReasonConstraint {
+		if found != nil {
+			return found
+		}
+		return c.advance(ctx, graph.IndexOnline)
+	}
+	online := false // a concurrent build has seen a later snapshot, without duplicates
+	err := c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) {
+		at := slices.IndexFunc(all, c.is)
+		if online = at >= 0 && all[at].State == graph.IndexOnline; at >= 0 && !online {
+			all[at].State = max(all[at].State, graph.IndexRetiring)
+		}
+		return all, nil
+	})
+	if err != nil || online {
+		return err
+	}
+	return graph.Errorf(opExecute, graph.KindExists, "the graph has duplicates: %w", found).
+		WithReason(graph.ReasonConstraint).WithRemedy("remove them, then create the constraint")
+}
+
+// RemoveIndex removes the entries of a retired index, and then its definition.
+func RemoveIndex(ctx context.Context, d *graph.IndexDef, to Committer) error {
+	return (&schemaChange{to: to, index: d}).remove(ctx)
 }
 
 // schemaChange is a running schema statement. See docs/design/indexes.md for why its steps suffice.
@@ -60,6 +99,8 @@ type schemaChange struct {
 	to    Committer
 	noun  string
 	index *graph.IndexDef // that it works on; nil: there is nothing to do
+
+	building bool // reindex stops if the index is dropped
 }
 
 // edit replaces the catalog by what change makes of it, unless that is the same.
@@ -89,22 +130,7 @@ func (c *schemaChange) create(ctx context.Context, request graph.TxnID) error {
 	if err := want.Validate(); err != nil {
 		return err
 	}
-	err := c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) { return c.declare(all, &want) })
-	if err != nil || c.index == nil {
-		return err
-	}
-	err = c.reindex(ctx, c.index.Unique)
-	if graph.ReasonOf(err) == graph.ReasonConstraint {
-		if failed := c.remove(ctx); failed != nil {
-			return fmt.Errorf("%w; removing the constraint failed: %v", err, failed)
-		}
-		return graph.Errorf(opExecute, graph.KindExists, "the graph has duplicates: %w", err).
-			WithReason(graph.ReasonConstraint).WithRemedy("remove them, then create the constraint")
-	}
-	if err != nil {
-		return err
-	}
-	return c.advance(ctx, graph.IndexOnline)
+	return c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) { return c.declare(all, &want) })
 }
 
 // declare adds an index to the catalog, or finds the unfinished one to go on with.
@@ -129,7 +155,7 @@ func (c *schemaChange) declare(all graph.Catalog, want *graph.IndexDef) (graph.C
 		nounOf(&old), old.Name, old.Label, strings.Join(old.Order, ", "))
 	switch {
 	case old.State > graph.IndexOnline:
-		return nil, exists.WithRemedy("it is being dropped; DROP %s finishes that",
+		return nil, exists.WithRemedy("it is being dropped; DROP %s waits for that",
 			strings.ToUpper(nounOf(&old)))
 	case same && old.State == graph.IndexPopulating && (c.Optional || old.Name == want.Name):
 		c.index = &old
@@ -149,7 +175,8 @@ func nounOf(d *graph.IndexDef) string {
 }
 
 func (c *schemaChange) drop(ctx context.Context) error {
-	err := c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) {
+	return c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) {
+		c.index = nil
 		at := slices.IndexFunc(all, func(d graph.IndexDef) bool { return d.Name == c.Name })
 		switch {
 		case at < 0 && c.Optional:
@@ -159,21 +186,15 @@ func (c *schemaChange) drop(ctx context.Context) error {
 			return nil, graph.Errorf(opExecute, graph.KindInvalid, "%q is not a plain %s", c.Name, c.noun).
 				WithRemedy("write DROP %s", strings.ToUpper(nounOf(&all[at])))
 		default:
+			all[at].State = max(all[at].State, graph.IndexRetiring)
 			c.index = new(all[at])
 		}
 		return all, nil
 	})
-	if err != nil || c.index == nil {
-		return err
-	}
-	return c.remove(ctx)
 }
 
-// remove takes the index out of use, then its entries and at last its definition away.
+// remove takes the entries of a retired index and at last its definition away.
 func (c *schemaChange) remove(ctx context.Context) error {
-	if err := c.advance(ctx, graph.IndexRetiring); err != nil {
-		return err
-	}
 	if _, err := c.settle(ctx); err != nil {
 		return err
 	}
@@ -195,16 +216,23 @@ func (c *schemaChange) is(d graph.IndexDef) bool {
 // advance moves the index on to a state, unless another statement has.
 func (c *schemaChange) advance(ctx context.Context, to graph.IndexState) error {
 	return c.edit(ctx, func(all graph.Catalog) (graph.Catalog, error) {
-		at := slices.IndexFunc(all, c.is)
-		if to == graph.IndexOnline && (at < 0 || all[at].State > to) {
-			return nil, graph.Errorf(opExecute, graph.KindConflict,
-				"%s %s was dropped while it was being built", c.noun, c.index.Name)
+		if err := c.checkWanted(all); err != nil {
+			return nil, err
 		}
-		if at >= 0 {
+		if at := slices.IndexFunc(all, c.is); at >= 0 {
 			all[at].State = max(all[at].State, to)
 		}
 		return all, nil
 	})
+}
+
+// checkWanted fails if the index that is being built has been dropped.
+func (c *schemaChange) checkWanted(all graph.Catalog) error {
+	if at := slices.IndexFunc(all, c.is); c.building && (at < 0 || all[at].State > graph.IndexOnline) {
+		return graph.Errorf(opExecute, graph.KindConflict, "%s %s: %w", nounOf(c.index), c.index.Name,
+			ErrIndexDropped)
+	}
+	return nil
 }
 
 // settle returns a snapshot that has every write that a shard judged by an earlier catalog. A
@@ -246,8 +274,12 @@ func (c *schemaChange) reindex(ctx context.Context, verify bool) error {
 					return err
 				}
 			}
-			err := c.to.Commit(ctx, graph.TxnID{}, func(*Env, graph.TxnID) (*graph.TxnPart, error) {
-				return &graph.TxnPart{Index: graph.IndexPart{Reindex: ids}}, nil
+			err := c.to.Commit(ctx, graph.TxnID{}, func(e *Env, _ graph.TxnID) (*graph.TxnPart, error) {
+				catalog, err := e.catalog(ctx, 0)
+				if err != nil {
+					return nil, err
+				}
+				return &graph.TxnPart{Index: graph.IndexPart{Reindex: ids}}, c.checkWanted(catalog)
 			})
 			if err != nil {
 				return err

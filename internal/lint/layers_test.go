@@ -151,10 +151,12 @@ const layers = `
     node/txns node/wire node/queries node/integrity node/metagroup node/operators node/retention
     node/closed node/views node/reads node/settings node/jobs node/admission node/shape
     graph/document internal/shardsearch shard/index query/search node/embedding node/rebalance
-    node/backups node/auth internal/certs node/tracing cluster/jobs node/space < node
+    node/backups node/auth internal/certs node/tracing cluster/jobs node/space
+    node/builds < node
 3 | graph api api/... graph/document embed internal/vectorize internal/certs internal/changeset
     < codegraph
-3 | graph cluster embed internal/vectorize < node/embedding
+3 | graph cluster embed internal/vectorize api/... internal/safetext < node/embedding
+3 | graph api/... query < node/builds
 3 | graph cluster cluster/placement api/... node/operators < node/rebalance
 
 4 | codegraph graph api/... internal/render internal/safetext < gateway/tools

@@ -43,6 +43,9 @@ func From(ctx context.Context) *Principal {
 	return nil
 }
 
+// AsNode returns a context without a caller, for what the node reads on its own behalf.
+func AsNode(ctx context.Context) context.Context { return context.WithValue(ctx, callKey{}, nil) }
+
 // Identified reports whether the caller presented valid credentials.
 func (p *Principal) Identified() bool { return p != nil && p.Method != byNothing }
 

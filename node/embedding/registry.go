@@ -40,11 +40,13 @@ type Registry struct {
 
 	mu     sync.Mutex
 	loaded map[string]embed.Model // by spec
+	checks map[cluster.EmbeddingModel]*check
 }
 
 // NewRegistry returns a registry that loads models on first use.
 func NewRegistry(o Options) *Registry {
-	return &Registry{opts: o, loaded: map[string]embed.Model{}}
+	return &Registry{opts: o, loaded: map[string]embed.Model{},
+		checks: map[cluster.EmbeddingModel]*check{}}
 }
 
 // Describe loads a model from scratch and returns its identity.
@@ -68,9 +70,7 @@ func (r *Registry) Embed(ctx context.Context, want cluster.EmbeddingModel, texts
 		}
 	}
 	if m.ID() != want.ID {
-		return nil, graph.Errorf("", graph.KindConflict,
-			"%s is now model %q, but the stored vectors are of %q", want.Spec, m.ID(), want.ID).
-			WithRemedy("restore that model, or switch with `cgctl model set`")
+		return nil, errChanged(want, m)
 	}
 	codes, err = vectorize.Texts(ctx, m, texts)
 	if graph.IsKind(err, graph.KindUnauthorized) || graph.IsKind(err, graph.KindForbidden) {
@@ -79,6 +79,12 @@ func (r *Registry) Embed(ctx context.Context, want cluster.EmbeddingModel, texts
 		r.mu.Unlock()
 	}
 	return codes, err
+}
+
+func errChanged(want cluster.EmbeddingModel, got embed.Model) error {
+	return graph.Errorf("", graph.KindConflict,
+		"%s is now model %q, but the stored vectors are of %q", want.Spec, got.ID(), want.ID).
+		WithRemedy("restore that model, or switch with `cgctl model set`")
 }
 
 // open loads a model. The load continues if ctx ends, so a long download is not lost.

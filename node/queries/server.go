@@ -64,6 +64,9 @@ type Options struct {
 	Bounds  admission.Bounds
 	Memory  int64         // that all queries may hold together
 	Slow    time.Duration // a query that takes longer is logged; 0 logs none
+
+	// AwaitBuild starts or joins the job that finishes an index, and waits for it.
+	AwaitBuild func(context.Context, *graph.IndexDef) error
 }
 
 // Server answers questions.

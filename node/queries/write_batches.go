@@ -22,11 +22,7 @@ type batches struct {
 func (q *question) commitBatches(ctx context.Context, id graph.TxnID, req *queryv1.ExecuteRequest,
 	params map[string]query.Value, send func(*queryv1.ExecuteResponse) error) error {
 	b := &batches{q: q, options: req.GetOptions()}
-	defer func() {
-		for _, view := range b.open {
-			view.reading.Close()
-		}
-	}()
+	defer b.close()
 	if _, err := b.Latest(ctx); err != nil {
 		return wire.Describe(err)
 	}
@@ -77,4 +73,10 @@ func (b *batches) Latest(ctx context.Context) (query.Source, error) {
 	}
 	b.open = append(b.open, view)
 	return view.env.Source, nil
+}
+
+func (b *batches) close() {
+	for _, view := range b.open {
+		view.reading.Close()
+	}
 }
