@@ -37,6 +37,7 @@ func TestIndexes(t *testing.T) {
 		name string
 		run  func(*testNode)
 	}{{"bulk merge", testBulkMerge}, {"bulk merge of edges", testBulkMergeOfEdges},
+		{"bulk merge in subqueries", testBulkMergeInSubqueries},
 		{"merge sees its changes", testMergeSeesChanges},
 		{"concurrent merges", testConcurrentMerges}, {"statements", testSchemaStatements},
 		{"constraint", testConstraint}, {"write service", testConstraintInMutate},
@@ -72,6 +73,15 @@ func testBulkMerge(n *testNode) {
 				n.t.Errorf("%s, %d rows: created %d vertices and read %d", pattern, last, made, read)
 			}
 		}
+	}
+}
+
+func testBulkMergeInSubqueries(n *testNode) {
+	n.mustCypher("CREATE INDEX FOR (n:Called) ON (n.id)")
+	for i, mode := range []string{"", "IN TRANSACTIONS OF 70 ROWS"} {
+		n.wantRows(fmt.Sprintf("UNWIND range(1, %d) + [1] AS i CALL (i) { MERGE (:Called {id: i}) "+
+			"WITH -i AS k MERGE (:Called {id: k %% 5}) } %s WITH count(*) AS rows "+
+			"MATCH (n:Called) RETURN count(n)", 100*(i+1), mode), fmt.Sprint(100*(i+1)+5))
 	}
 }
 

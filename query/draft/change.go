@@ -137,7 +137,7 @@ func (d *Draft) SetEdge(ctx context.Context, id Edge, c *Change) (graph.Properti
 	if err != nil {
 		return nil, err
 	}
-	e.now = h.Properties
+	e.now, d.setEdges = h.Properties, append(d.setEdges, id)
 	return e.now, nil
 }
 

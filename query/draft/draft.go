@@ -45,6 +45,7 @@ type Draft struct {
 	notedKeys []soughtKeys     // while recording
 	sought    []soughtKeys     // in the read set
 	changed   []graph.VertexID // see Changed
+	setEdges  []Edge           // see ChangedEdges
 }
 
 // vertex is one that the statement has made or may change.

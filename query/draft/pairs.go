@@ -35,6 +35,31 @@ func (d *Draft) madeAt(id graph.VertexID, spec *graph.ExpandSpec) []Edge {
 	return d.at[id]
 }
 
+// MadeSince returns the edges that spec asks for among those created at a vertex, and a position
+// from which a later call with the same spec continues. It includes deleted ones.
+func (d *Draft) MadeSince(id graph.VertexID, spec *graph.ExpandSpec, position int) (
+	edges []graph.HalfEdge, next int) {
+	made := d.madeAt(id, spec)
+	for _, edge := range made[position:] {
+		for _, out := range []bool{true, false} {
+			if h := d.edges[edge].half(out); d.asked(id, &h, d.edges[edge], spec) {
+				edges = append(edges, h)
+			}
+		}
+	}
+	return edges, len(made)
+}
+
+// ChangedEdges lists the edges that were set, each time that they were.
+func (d *Draft) ChangedEdges() []Edge { return d.setEdges }
+
+// NoteEdges notes that a vertex's edges are read, for a caller that has kept them.
+func (d *Draft) NoteEdges(id graph.VertexID, spec *graph.ExpandSpec) {
+	if v := d.vertices[id]; !d.toNew(spec) && (v == nil || v.before != nil) {
+		d.readEdges(id, spec)
+	}
+}
+
 // expandSource is Expand of the source. Each answer about one pair costs the source all edges of
 // the vertex, so after a few they are read once and kept.
 func (d *Draft) expandSource(ctx context.Context, ids []graph.VertexID, spec *graph.ExpandSpec) (

@@ -65,6 +65,8 @@ func (x *run) step(op plan.Op, f flow) (step, error) {
 			return &fusedStep{flow: f, op: op}, nil
 		case op.Variable:
 			return &trailStep{flow: f, op: op, adj: newAdjacency(x, op)}, nil
+		case op.Keys != nil:
+			return newKeyedExpandStep(f, op), nil
 		}
 		return &expandStep{flow: f, op: op}, nil
 	case *plan.CountReach:

@@ -13,6 +13,21 @@ type body struct {
 	parts []step
 	batch batch    // at hand
 	keyed *keyStep // its first lookup by key, if any
+	// nested has the same of each MERGE in it.
+	nested []*keyStep
+}
+
+// announce looks up at once the keys of rows that are going to come one by one.
+func (b *body) announce(batches ...batch) error {
+	for _, s := range append([]*keyStep{b.keyed}, b.nested...) {
+		if s == nil {
+			continue
+		}
+		if err := s.announce(batches); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // newBody builds the steps of a subquery; they lead to end.
@@ -122,6 +137,7 @@ func newCallStep(f flow, op *plan.CallQuery) (*callStep, error) {
 
 func (s *callStep) push(b batch) (err error) {
 	if s.op.Writes { // a row sees what the subquery did for those before it
+		err = s.sub.announce(b)
 		for i := 0; err == nil && i < b.n; i++ {
 			err = s.sub.run(batchOf(b.row(i)))
 		}

@@ -247,6 +247,9 @@ func newMergeStep(f flow, op *plan.Merge) (*mergeStep, error) {
 	s := &mergeStep{flow: f, op: op, need: plan.NeedOf(exprs...)}
 	var err error
 	s.sub, err = f.x.newBody(op.Body, (*mergeEnd)(s))
+	if around := f.x.around; err == nil && around != nil {
+		around.nested = append(around.nested, s.sub.keyed)
+	}
 	return s, err
 }
 
@@ -258,10 +261,9 @@ func (s *mergeStep) push(b batch) error {
 
 func (s *mergeStep) finish() error {
 	waits := s.waits
-	if s.waits = nil; s.sub.keyed != nil {
-		if err := s.sub.keyed.announce(waits); err != nil {
-			return err
-		}
+	s.waits = nil
+	if err := s.sub.announce(waits...); err != nil {
+		return err
 	}
 	for _, b := range waits {
 		if err := s.x.push((*mergeRows)(s), b); err != nil {

@@ -119,3 +119,25 @@ func (k *KeyLookup) text() string {
 	}
 	return text
 }
+
+// keyExpansions gives the expansions of a MERGE the equalities that follow them.
+func keyExpansions(ops []Op) {
+	var last *Expand
+	for _, op := range ops {
+		filter, ok := op.(*Filter)
+		if !ok {
+			last, _ = op.(*Expand)
+			continue
+		}
+		for i := 0; last != nil && i < len(filter.Conds); i++ {
+			eq, ok := filter.Conds[i].(*Binary)
+			if !ok || eq.Op != ast.Eq {
+				continue
+			}
+			p, ok := eq.L.(*Prop)
+			if ok && (p.Of == Expr(last.Edge) || p.Of == Expr(last.To) && !last.Into) {
+				last.Keys = append(last.Keys, ExpandKey{p.Of == Expr(last.Edge), p.Key, eq.R})
+			}
+		}
+	}
+}

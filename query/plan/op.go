@@ -113,6 +113,15 @@ type Expand struct {
 	Reverse  bool // the pattern reads from To to From: turn the list of edges round
 	// For, if there are any, take properties of To, which is all that is read of it.
 	For []Assign
+	// Keys are set in MERGE. The filter after the step compares them.
+	Keys []ExpandKey
+}
+
+// ExpandKey is a property of an edge or its far end, with the value that it must have.
+type ExpandKey struct {
+	OnEdge   bool
+	Property string
+	By       Expr
 }
 
 // HopFilter is a condition on each edge of a path. The slots, of which any may be nil, take the
