@@ -23,6 +23,7 @@ const usage = `usage: bench ingest [flags] [DIR...]
        bench drift [flags] [MANAGER:MODULE...]
        bench backup [flags] [DIR]
        bench rebalance [flags] [DIR]
+       bench split [flags]
        bench writes [flags]
        bench budget [flags] [DIR]
        bench search [flags] [DIR]
@@ -75,6 +76,8 @@ func main() {
 		missed, err = backupCommand(ctx, args)
 	case "rebalance":
 		missed, err = rebalanceCommand(ctx, args)
+	case "split":
+		missed, err = splitCommand(ctx, args)
 	case "writes":
 		missed, err = writesCommand(ctx, args)
 	case "budget":
