@@ -98,6 +98,11 @@ e2e-upgrade: build ## roll from the previous release and back under load, and re
 	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) $(GO) test -tags compat,e2e -count=1 -v \
 		-timeout 30m -run '^TestE2E' ./compat
 
+.PHONY: e2e-aged
+e2e-aged: build ## age a cluster, and compare every read with a fresh one; SHORT=1 on one node
+	CODEGRAPH_PREVIOUS=$$(scripts/previous-release.sh) $(GO) test -tags compat,aged -count=1 -v \
+		-timeout 20m $(if $(SHORT),-short) -run '^TestAged' ./compat
+
 .PHONY: e2e-k8s
 e2e-k8s: build image ## run the chart and the manifest on a real control plane (needs root)
 	@scripts/e2e-k8s.sh '$(VERSION)'
@@ -282,6 +287,10 @@ bench-backup: build ## time backups to a local S3 server and a restore, for Kube
 bench-rebalance: build ## measure reads during moves and writes during a split: REPO=dir
 	@if [[ '$(REPO)' == . ]]; then INPUTS='$(INPUTS)' scripts/inputs.sh kubernetes >&2; fi
 	@$(GO) run ./bench rebalance -inputs '$(INPUTS)' $(filter-out .,$(REPO))
+
+.PHONY: bench-split
+bench-split: build ## measure how long writes wait while a shard of 1 GB splits: MB=n
+	@$(GO) run ./bench split $(if $(MB),-mb '$(MB)')
 
 .PHONY: bench-writes
 bench-writes: build ## time each kind of write at n and 10n rows: ROWS=n ONLY=regexp

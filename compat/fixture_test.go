@@ -116,6 +116,13 @@ func newFixture(c *cluster) *fixture {
 
 // addVersion2 writes what needs cluster version 2, and a full backup halfway through.
 func (f *fixture) addVersion2() {
+	f.addSchemaAndRights()
+	f.cgctl(f.origin, "rebalance", "set", "--max-moves=3")
+	f.backUp(f.origin)
+	f.cgctl(f.origin, "shard", "split", "1", "--wait")
+}
+
+func (f *fixture) addSchemaAndRights() {
 	run := func(args ...string) string { return strings.TrimSpace(f.cgctl(f.origin, args...)) }
 	run("query", createConstraint)
 	run("query", "CREATE INDEX topic FOR (n:Note) ON (n.topic)")
@@ -124,9 +131,6 @@ func (f *fixture) addVersion2() {
 	f.revoked = run("auth", "token", "create", "ann")
 	run("auth", "token", "revoke", f.revoked)
 	f.token = run("auth", "enable")
-	run("rebalance", "set", "--max-moves=3")
-	f.backUp(f.origin)
-	run("shard", "split", "1", "--wait")
 }
 
 func (f *fixture) backUp(by release) {

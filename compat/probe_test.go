@@ -21,13 +21,17 @@ type probe struct {
 	// has is a text in the release's result. It keeps two empty results from passing as equal.
 	has   string
 	fails bool
-	token string // instead of the admin's
+	// unchecked turns has and fails off, for a probe that is only compared.
+	unchecked bool
+	token     string // instead of the admin's
 	// send uses the given cgctl, if any. It returns an exit code or an HTTP status, and JSON values.
 	send  func(c *cluster, cgctl release) (code int, output []byte)
 	rules rules
 }
 
 func (p probe) failing() probe { p.fails = true; return p }
+
+func (p probe) anyOutcome() probe { p.unchecked = true; return p }
 
 func (p probe) with(r rules) probe { p.rules = r; return p }
 
@@ -109,36 +113,51 @@ type transcript map[string]any
 // record runs probes, once snapshot reads see the last write.
 func (f *fixture) record(cgctl release, probes []probe) transcript {
 	f.t.Helper()
-	eventually.Nil(f.t, "reads see the last note", func() error {
-		out, stderr, _ := f.run(cgctl.path("bin", "cgctl"), "query", "--no-headers",
-			"MATCH (n:Note) RETURN max(n.n)")
-		if strings.TrimSpace(out) != fmt.Sprint(f.notes) {
-			return errors.New(out + stderr)
-		}
-		return nil
-	})
+	f.awaitLastNote(cgctl)
 	results := transcript{}
 	for _, p := range probes {
-		caller := *f.cluster
-		if p.token != "" {
-			caller.token = p.token
-		}
-		code, output := p.send(&caller, cgctl)
-		if failed := code != 0 && code != http.StatusOK; failed != p.fails ||
-			!bytes.Contains(output, []byte(p.has)) {
-			f.t.Errorf("%s, on %s: want failure %v and %q, got %d: %.2000s", p.name, f.releases[0],
-				p.fails, p.has, code, output)
-		}
-		values, err := decodeAll(output)
-		if err != nil {
-			f.t.Errorf("%s, on %s: %v: %.2000s", p.name, f.releases[0], err, output)
-		}
+		code, values := f.send(cgctl, p)
 		results[p.name] = map[string]any{"code": code, "output": values}
 	}
 	if f.t.Failed() {
 		f.t.FailNow()
 	}
 	return results
+}
+
+// awaitLastNote waits until snapshot reads on every node see the last write.
+func (f *fixture) awaitLastNote(cgctl release) {
+	f.t.Helper()
+	for _, address := range f.Addresses() {
+		eventually.Nil(f.t, "reads see the last note", func() error {
+			out, stderr, _ := f.run(cgctl.path("bin", "cgctl"), "query", "--no-headers",
+				"--address="+address, "MATCH (n:Note) RETURN max(n.n)")
+			if strings.TrimSpace(out) != fmt.Sprint(f.notes) {
+				return errors.New(out + stderr)
+			}
+			return nil
+		})
+	}
+}
+
+// send runs a probe, checks its expectations, and returns its code and JSON values.
+func (f *fixture) send(cgctl release, p probe) (code int, values []any) {
+	f.t.Helper()
+	caller := *f.cluster
+	if p.token != "" {
+		caller.token = p.token
+	}
+	code, output := p.send(&caller, cgctl)
+	failed := code != 0 && code != http.StatusOK
+	if !p.unchecked && (failed != p.fails || !bytes.Contains(output, []byte(p.has))) {
+		f.t.Errorf("%s, on %s: want failure %v and %q, got %d: %.2000s", p.name, f.releases[0],
+			p.fails, p.has, code, output)
+	}
+	values, err := decodeAll(output)
+	if err != nil {
+		f.t.Errorf("%s, on %s: %v: %.2000s", p.name, f.releases[0], err, output)
+	}
+	return code, values
 }
 
 // wantKept fails if a result of a release is not part of what this tree returns.

@@ -41,7 +41,7 @@ done <<<"$added"
 
 # A shared cache has the paths of other checkouts, and generated files there may be gone.
 export GOLANGCI_LINT_CACHE=$PWD/bin/tools/golangci-cache
-GOFLAGS="$(go env GOFLAGS) $(scripts/go.sh flags -tags inputs,chaosroot,compat,embedserver,s3server,e2e,deploy,k8s)"
+GOFLAGS="$(go env GOFLAGS) $(scripts/go.sh flags -tags inputs,chaosroot,compat,embedserver,s3server,e2e,aged,deploy,k8s)"
 export GOFLAGS
 patch=$(mktemp)
 trap 'rm -f "$patch"' EXIT

@@ -19,6 +19,7 @@ done <<'END'
 platforms   vector/|ingest/tables/
 drift       ingest/
 tck-sim-all query/|txn/|shard/
+aged-all    node/|query/|shard/|backup/|gateway/
 compat-all  api/|graph/|compat/|backup/|raftlog/|cluster/|shard/
 upgrade     compat/|cmd/cgctl/rollout/|node/version
 e2e         e2e/|cmd/|node/|cluster/|[^/]*\.go$
