@@ -30,6 +30,9 @@ func (f *agedFixture) reads() (data, others []probe) {
 		command("community", "analyze", "architecture", "--repo=app"),
 		command("valid", "check", dir("edited"), "--repo=lib"),
 		command("", "check", dir("app"), "--repo=app"),
+		command("valid", "check", dir("edited"), "--repo=lib", "--strong"),
+		command("valid", "check", dir("edited"), "--repo=lib", "--as-of="+f.revisions[1].Timestamp),
+		command("Seed1", "diff", f.revisions[0].Revision+"..", "--repo=lib"),
 		command("checkout", "plan", "delete", "Store.Put", "--repo=lib").failing(),
 		command("store.go", "plan", "move", "valid", "keys.go", "--repo=lib"),
 		command("main", "plan", "change-signature", "checkout", "()"),
@@ -77,9 +80,10 @@ func text(has, input string, args ...string) probe {
 
 // stdioMCP sends a request to `cgctl mcp`, and keeps its input open until it has answered.
 func (f *agedFixture) stdioMCP(has, request string) probe {
-	const handshake = `{"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {"capabilities":` +
-		` {}, "protocolVersion": "2025-06-18", "clientInfo": {"name": "aged", "version": "1"}}}` +
-		"\n" + `{"jsonrpc": "2.0", "method": "notifications/initialized"}` + "\n"
+	const handshake = `{"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {` +
+		`"protocolVersion": "2025-06-18", "clientInfo": {"name": "aged", "version": "1"}, ` +
+		`"capabilities": {}}}` + "\n" +
+		`{"jsonrpc": "2.0", "method": "notifications/initialized"}` + "\n"
 	return probe{name: "cgctl mcp", has: has, send: func(c *cluster, cgctl release) (int, []byte) {
 		cmd := c.command(cgctl.path("bin", "cgctl"), "mcp")
 		input, err := cmd.StdinPipe()
