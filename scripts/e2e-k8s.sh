@@ -10,11 +10,12 @@ cd "$(dirname "$0")/.."
 export E2E_IMAGE_TAG=${1:?image tag}
 scripts/apt-install.sh iproute2 openssl umoci util-linux
 PATH=$(scripts/deploy-tool.sh etcd helm kube-apiserver kube-controller-manager kubectl)
-CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh f10c84a) # TestManifest starts from the first release
+CODEGRAPH_FIRST=$(scripts/previous-release.sh "$(head -n 1 compat/RELEASES)")
+CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh)
 E2E_WORK=$(mktemp -d)
-export CODEGRAPH_PREVIOUS E2E_WORK
+export CODEGRAPH_FIRST CODEGRAPH_PREVIOUS E2E_WORK
 unset HTTP_PROXY HTTPS_PROXY http_proxy https_proxy
-go test -c -tags k8s -o "$E2E_WORK/test" ./internal/deploytest
+scripts/go.sh test -tags k8s -c -o "$E2E_WORK/test" ./internal/deploytest
 
 cd internal/deploytest
 # shellcheck disable=SC2016 # expanded by the inner shell

@@ -11,5 +11,6 @@ promtool check config deploy/statefulset/monitoring/prometheus.yaml
 promtool test rules deploy/statefulset/monitoring/alerts_test.yaml
 docker-compose -f deploy/compose.yaml config --quiet
 tofu fmt -check -diff -recursive deploy/terraform
+tofu -chdir=deploy/terraform/aws/defaults test
 actionlint .github/workflows/*.yml
-scripts/go.sh test -tags deploy -count=1 ./internal/deploytest
+CODEGRAPH_PREVIOUS=$(scripts/previous-release.sh) scripts/go.sh test -tags deploy -count=1 ./internal/deploytest

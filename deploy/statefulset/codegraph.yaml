@@ -50,6 +50,7 @@ kind: ConfigMap
 metadata:
   name: codegraph
   labels: {app.kubernetes.io/name: "codegraph"}
+  annotations: {codegraph/defaults: "3"} # tells upgrades which defaults the installation had
 data:
   node.yaml: |
     cache-size: 512MiB
@@ -98,17 +99,19 @@ spec:
     matchLabels: {app.kubernetes.io/name: codegraph-worker}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: codegraph-worker}
+      labels:
+        app.kubernetes.io/name: codegraph-worker
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # CODEGRAPH_* in the environment are settings
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       nodeSelector: {}
       tolerations: []
       containers:
@@ -128,8 +131,10 @@ spec:
               memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: cache, mountPath: /var/cache/codegraph}
             - {name: tmp, mountPath: /tmp}
@@ -159,7 +164,8 @@ spec:
     matchLabels: {app.kubernetes.io/name: "codegraph"}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: "codegraph"}
+      labels:
+        app.kubernetes.io/name: codegraph
       annotations:
         checksum/config: "07d8816f10f88ca11880707fb648e76585f97861aac27ff3893d25962191cb76"
         prometheus.io/scrape: "true"
@@ -171,20 +177,22 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false # CODEGRAPH_* in the environment are settings
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile:
+          type: RuntimeDefault
       nodeSelector: {}
       tolerations: []
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {app.kubernetes.io/name: "codegraph"}
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/name: codegraph
+            topologyKey: kubernetes.io/hostname
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -260,8 +268,10 @@ spec:
               memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/codegraph}
             - {name: config, mountPath: /etc/codegraph, readOnly: true}

@@ -6,16 +6,17 @@ bootstrapExpect: 3
 image:
   repository: codegraphd
   tag: "" # default: the chart's appVersion
+  digest: "" # sha256:...; replaces the tag
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 clusterDomain: cluster.local
 
-# Any setting of `codegraphd start`. Keep memory-limit a quarter below the container's limit.
+# Any setting of `codegraphd start`. A memory-limit of "auto" is five eighths of resources.limits.memory.
+# That is the default of new installations; older ones keep 2560MiB.
 config:
   log-level: info
   retention: 24h
   cache-size: 512MiB
-  memory-limit: 2560MiB
 
 resources:
   requests: {cpu: "1", memory: 4Gi}
@@ -38,6 +39,10 @@ tls:
 auth:
   enabled: true
   existingSecret: "" # with the admin token under the key "token"; default: generated
+  # restricted: the workers' token can only run jobs. admin: they use the admin's.
+  # auto: restricted in a new installation, or with workerSecret.
+  workerToken: auto
+  workerSecret: "" # with 32 or more random characters under the key "token"; default: generated
 
 gossip:
   encrypted: true
@@ -62,7 +67,7 @@ gateway:
     enabled: true
     maxReplicas: 10
     cpuPercent: 70
-  # Each track is a Deployment; tag defaults to image.tag. The Service selects the active one.
+  # Each track is a Deployment; its tag or digest defaults to image's. The Service selects the active one.
   active: blue
   tracks:
     blue: {tag: ""}
@@ -73,7 +78,9 @@ gateway:
     limits: {memory: 1Gi}
   nodeSelector: {}
   tolerations: []
+  affinity: {}
   podAnnotations: {}
+  podLabels: {}
 
 serviceAccount:
   annotations: {} # for workload identity
@@ -83,8 +90,13 @@ placement:
   zones: ScheduleAnyway # or DoNotSchedule
 nodeSelector: {}
 tolerations: []
+affinity: {} # in addition to placement
 priorityClassName: ""
 podAnnotations: {}
+podLabels: {} # also of the backup and restore jobs
+# For all pods and containers. Each field replaces the chart's, and null removes it.
+podSecurityContext: {}
+securityContext: {}
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
@@ -102,6 +114,13 @@ backup:
   credentialsSecret: "" # with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   keySecret: "" # with the encryption key under the key "key"
 
+# Restores a backup during `helm install`: see README.md. Upgrades never restore.
+restore:
+  enabled: false
+  from: "" # default: backup.location
+  backup: "" # an id; default: the newest of the cluster with data
+  asOf: "" # or the newest at this time, such as "2026-01-02T15:04:05Z"
+
 tracing:
   endpoint: "" # an OTLP/HTTP collector, such as http://collector:4318
   sampleRatio: 0.01
@@ -111,7 +130,9 @@ worker:
   image:
     repository: codegraph-worker
     tag: "" # default: image.tag
-  tokenSecret: "" # with the workers' own admin token under the key "token"; default: auth's
+    digest: ""
+  tokenSecret: "" # with an admin's API token under the key "token", instead of auth.workerToken
+  knownHosts: "" # lines of an SSH known_hosts file; without them, SSH sources fail
   memory: 2GiB # soft limit; a worker exits at about twice this
   cacheSize: 20Gi
   resources:
@@ -119,6 +140,8 @@ worker:
     limits: {memory: 5Gi}
   nodeSelector: {}
   tolerations: []
+  affinity: {}
+  podLabels: {}
   extraEnv: []
   extraVolumes: [] # for git credentials
   extraVolumeMounts: []

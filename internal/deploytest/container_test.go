@@ -46,10 +46,17 @@ func (k *kubelet) load(name, repository string) image {
 	return im
 }
 
-// loadWith registers the node image with another program, and its libraries, as /codegraphd.
-func (k *kubelet) loadWith(name, program string) {
-	im := k.load(name, "codegraphd")
-	run(k.t, "install", program, im.rootfs+"/codegraphd")
+// loadRelease registers both images under a tag, with the programs of an earlier release.
+func (k *kubelet) loadRelease(tag, dir string) {
+	node := k.load("codegraphd"+tag, "codegraphd")
+	k.install(node, dir+"/bin/codegraphd", "/codegraphd")
+	k.install(node, dir+"/bin/cgctl", "/cgctl")
+	k.install(k.load("codegraph-worker"+tag, "codegraph-worker"), dir+"/bin/cgctl", "/cgctl")
+}
+
+// install copies a program and its libraries into an image.
+func (k *kubelet) install(im image, program, path string) {
+	run(k.t, "install", program, im.rootfs+path)
 	for _, library := range regexp.MustCompile(`/\S+`).FindAllString(run(k.t, "ldd", program), -1) {
 		run(k.t, "install", "-D", library, im.rootfs+library)
 	}

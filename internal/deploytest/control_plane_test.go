@@ -63,7 +63,8 @@ users: [{name: c, user: {token: %q}}]}`, namespace, apiURL, cert, c.token))
 	c.client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
 	serve(t, c.dir, "kube-controller-manager", "--kubeconfig="+config, "--leader-elect=false",
 		"--secure-port=0",
-		"--controllers=statefulset,deployment,replicaset,job,disruption,serviceaccount")
+		"--controllers=statefulset,deployment,replicaset,job,disruption,serviceaccount,"+
+			"garbagecollector,pvc-protection")
 	run(t, "kubectl", "create", "namespace", namespace)
 	run(t, "kubectl", "label", "namespace", namespace,
 		"pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")

@@ -14,6 +14,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -89,7 +90,7 @@ func (k *kubelet) untouched(image string, step func()) {
 func (k *kubelet) secret(name, key string) string {
 	var secret struct{ Data map[string][]byte }
 	must(k.t, k.call(http.MethodGet, "secrets/"+name, nil, &secret))
-	return write(k.t, k.dir, key, string(secret.Data[key]))
+	return write(k.t, k.dir, name+"-"+key, string(secret.Data[key]))
 }
 
 // serveRepository serves a git repository over HTTPS, and puts its CA into the ConfigMap git-ca.
@@ -165,7 +166,7 @@ func TestChart(t *testing.T) {
 		k.load("codegraphd"+tag, "codegraphd")
 		k.load("codegraph-worker"+tag, "codegraph-worker")
 	}
-	k.loadWith("codegraphd:crashing", "/bin/false")
+	k.install(k.load("codegraphd:crashing", "codegraphd"), "/bin/false", "/codegraphd")
 	url := k.serveRepository()
 	await(t, "the namespace refuses an unrestricted pod", func() error {
 		out, err := try("kubectl", "run", "unrestricted", "--image=none", "--dry-run=server")
@@ -175,7 +176,8 @@ func TestChart(t *testing.T) {
 		return nil
 	})
 
-	k.apply("helm", "install", "codegraph", chart, "--values", write(t, k.dir, "values", chartValues))
+	values := write(t, k.dir, "values", chartValues)
+	k.apply("helm", "install", "codegraph", chart, "--values", values)
 	k.awaitRollout()
 	t.Setenv("CGCTL_ADDRESS", service)
 	t.Setenv("CGCTL_TLS_CA", k.secret("codegraph-tls", "ca.crt"))
@@ -194,6 +196,7 @@ func TestChart(t *testing.T) {
 	k.untouched("codegraphd:v1", func() { helm("replicas=4,worker.replicas=1") })
 	k.cgctl("repo", "sync", "shop", "--wait", "--timeout=2m")
 	k.contains(k.cgctl("callers", "total", "--strong"), "checkout")
+	k.wantWorkerUser("system:worker")
 	k.cgctl("rebalance", "resume", "--wait", "--timeout=3m")
 	k.wantReplicasOnAll(4)
 
@@ -204,6 +207,82 @@ func TestChart(t *testing.T) {
 	k.evict()
 	verify()
 	k.contains(k.cgctl("backup", "status"), "done")
+	k.restore(values)
+}
+
+// wantWorkerUser checks whose token the worker pods have mounted.
+func (k *kubelet) wantWorkerUser(user string) {
+	k.t.Helper()
+	secret := run(k.t, "kubectl", "get", "deployment/codegraph-worker",
+		`-o=jsonpath={.spec.template.spec.volumes[?(@.name=="auth")].secret.secretName}`)
+	token := k.secret(secret, "token")
+	k.contains(k.cgctl("auth", "whoami", "--token-file", token), user)
+	out, err := try(cgctlPath, "--gateway", "auth", "list", "--token-file", token)
+	if (err != nil) != (user == "system:worker") {
+		k.t.Fatalf("`auth list` as %s: %s", user, out)
+	}
+}
+
+// restore follows the procedure of the chart's README, in the old namespace.
+func (k *kubelet) restore(values string) {
+	count := []string{"query", "--strong", "MATCH (l:Load) RETURN count(l)"}
+	before, _, _ := strings.Cut(k.cgctl(count...), "#")
+	k.cgctl("backup", "create", "--to=file:///backups", "--wait", "--timeout=2m")
+	run(k.t, "helm", "uninstall", "codegraph")
+	run(k.t, "kubectl", "delete", "pvc", "-l", "app.kubernetes.io/name=codegraph", "--timeout=3m")
+	k.removeVolumes("data-codegraph-*")
+
+	k.apply("helm", "install", "codegraph", chart, "--values", values, "--timeout=10m",
+		"--set=restore.enabled=true,worker.replicas=1")
+	k.awaitRollout()
+	k.contains(k.cgctl(count...), before)
+	k.contains(k.cgctl("callers", "total", "--strong"), "checkout")
+	k.contains(k.cgctl("backup", "status"), "restore  done", "schedule: every")
+	k.cgctl("repo", "sync", "shop", "--wait", "--timeout=2m")
+	k.untouched("codegraphd:v1", func() { // a second restore would be refused, and fail this
+		k.apply("helm", "upgrade", "codegraph", chart, "--reuse-values")
+	})
+}
+
+// removeVolumes stands in for the provisioner, once their claims are deleted.
+func (k *kubelet) removeVolumes(pattern string) {
+	dirs, err := filepath.Glob(filepath.Join(k.dir, "claims", pattern))
+	if err != nil || len(dirs) == 0 {
+		k.t.Fatalf("no volumes match %s: %v", pattern, err)
+	}
+	for _, dir := range dirs {
+		must(k.t, os.RemoveAll(dir))
+	}
+}
+
+// TestChartUpgrade moves an installation of the previous release to this chart and its images.
+func TestChartUpgrade(t *testing.T) {
+	k := startKubelet(t)
+	previous := os.Getenv("CODEGRAPH_PREVIOUS")
+	k.loadRelease(":v1", previous)
+	k.load("codegraphd:v2", "codegraphd")
+	k.load("codegraph-worker:v2", "codegraph-worker")
+	url := k.serveRepository()
+	values := write(t, k.dir, "values", chartValues)
+	helm := func(command, dir, set string) {
+		k.apply("helm", command, "codegraph", dir, "--values", values,
+			"--set=worker.replicas=1,resources.limits.memory=8Gi,"+set)
+	}
+	helm("install", previous+"/deploy/statefulset", "image.tag=v1")
+	k.awaitRollout()
+	t.Setenv("CGCTL_ADDRESS", service)
+	t.Setenv("CGCTL_TLS_CA", k.secret("codegraph-tls", "ca.crt"))
+	t.Setenv("CGCTL_TOKEN_FILE", k.secret("codegraph-auth", "token"))
+
+	k.untouched("codegraphd:v1", func() { helm("upgrade", chart, "image.tag=v1") })
+	k.wantWorkerUser("system:bootstrap")
+	k.cgctl("repo", "add", url, "--name=shop", "--wait", "--timeout=2m")
+
+	helm("upgrade", chart, "image.tag=v2,auth.workerToken=restricted,config.memory-limit=auto")
+	k.awaitRollout()
+	k.wantWorkerUser("system:worker")
+	k.cgctl("repo", "sync", "shop", "--wait", "--timeout=2m")
+	k.contains(run(t, "kubectl", "get", "configmap/codegraph", "-o=yaml"), "memory-limit: 5120MiB")
 }
 
 func (k *kubelet) wantReplicasOnAll(n int) {
@@ -248,11 +327,16 @@ func (k *kubelet) evict() {
 		"--timeout=3m")
 }
 
-// TestManifest applies the plain manifest over the previous release's, and then restarts the pods.
-func TestManifest(t *testing.T) {
+func TestManifest(t *testing.T) { upgradeManifest(t, os.Getenv("CODEGRAPH_PREVIOUS"), 2) }
+
+func TestManifestOverFirstRelease(t *testing.T) {
+	upgradeManifest(t, os.Getenv("CODEGRAPH_FIRST"), 1)
+}
+
+// upgradeManifest applies the plain manifest over an earlier release's, and then restarts the pods.
+func upgradeManifest(t *testing.T, previous string, clusterVersion int) {
 	k := startKubelet(t)
-	previous := os.Getenv("CODEGRAPH_PREVIOUS")
-	k.loadWith("codegraphd:previous", previous+"/bin/codegraphd")
+	k.loadRelease(":previous", previous)
 	k.load("codegraphd:latest", "codegraphd")
 	k.load("codegraph-worker:latest", "codegraph-worker")
 	run(t, cgctlPath, "certs", "ca", "--dir", k.dir)
@@ -265,7 +349,7 @@ func TestManifest(t *testing.T) {
 	k.apply("kubectl", "apply", "-f", write(t, k.dir, "previous.yaml", strings.ReplaceAll(
 		read(t, previous+"/deploy/statefulset/codegraph.yaml"), ":latest", ":previous")))
 	k.awaitRollout()
-	k.contains(k.cgctl("upgrade", "status"), "cluster version 1;")
+	k.contains(k.cgctl("upgrade", "status"), fmt.Sprintf("cluster version %d;", clusterVersion))
 
 	verify := k.startLoad()
 	k.apply("kubectl", "apply", "-f", chart+"/codegraph.yaml")

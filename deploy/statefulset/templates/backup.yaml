@@ -8,32 +8,7 @@ metadata:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  backoffLimit: 10
-  template:
-    metadata:
-      labels: {app.kubernetes.io/name: {{ .Release.Name }}-backup}
-    spec:
-      restartPolicy: OnFailure
-      {{- include "codegraph.pod" . | nindent 6 }}
-      {{- include "codegraph.scheduling" .Values | nindent 6 }}
-      containers:
-        - name: schedule
-          {{- include "codegraph.image" . | nindent 10 }}
-          command: [/cgctl]
-          args:
-            - backup
-            - schedule
-            - {{ printf "--to=%s" .Values.backup.location | quote }}
-            - --every={{ .Values.backup.every }}
-            - --keep={{ .Values.backup.keep }}
-          env:
-            {{- include "codegraph.clientEnv" . | nindent 12 }}
-          resources:
-            requests: {cpu: 50m, memory: 64Mi}
-            limits: {memory: 256Mi}
-          {{- include "codegraph.container" . | nindent 10 }}
-          volumeMounts:
-            {{- include "codegraph.clientMounts" . | nindent 12 }}
-      volumes:
-        {{- include "codegraph.clientVolumes" (list . "") | nindent 8 }}
+  {{- $args := list "backup" "schedule" (printf "--to=%s" .Values.backup.location)
+    (printf "--every=%s" .Values.backup.every) (printf "--keep=%d" (int .Values.backup.keep)) }}
+  {{- include "codegraph.job" (list . "schedule" $args) | nindent 2 }}
 {{- end }}

@@ -3,6 +3,9 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
   labels: { {{- include "codegraph.labels" . -}} }
+  {{- if include "codegraph.newDefaults" . }}
+  annotations: {codegraph/defaults: "3"} # tells upgrades which defaults the installation had
+  {{- end }}
 data:
   node.yaml: |
     {{- include "codegraph.config" . | nindent 4 }}

@@ -34,7 +34,8 @@ spec:
     matchLabels: { {{- $selector -}} }
   template:
     metadata:
-      labels: { {{- $selector -}} }
+      labels:
+        {{- include "codegraph.podLabels" (list $selector $gateway) | nindent 8 }}
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7603"
@@ -42,9 +43,13 @@ spec:
     spec:
       {{- include "codegraph.pod" $ | nindent 6 }}
       {{- include "codegraph.scheduling" $gateway | nindent 6 }}
+      {{- with $gateway.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       containers:
         - name: gateway
-          image: "{{ $.Values.image.repository }}:{{ $spec.tag | default (include "codegraph.tag" $) }}"
+          {{- $digest := $spec.digest | default (ternary $.Values.image.digest "" (not $spec.tag)) }}
+          image: "{{ include "codegraph.imageName" (list $.Values.image.repository ($spec.tag | default (include "codegraph.tag" $)) $digest) }}"
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [/codegraphd]
           args:

@@ -3,6 +3,11 @@
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
 {{- $_ := set $secrets (include "codegraph.authSecret" .) (dict "token" (randAlphaNum 48 | b64enc)) }}
 {{- end }}
+{{- if not .Values.auth.workerSecret }}
+{{- with include "codegraph.workerSecret" . }}
+{{- $_ := set $secrets . (dict "token" (randAlphaNum 48 | b64enc)) }}
+{{- end }}
+{{- end }}
 {{- if and .Values.gossip.encrypted (not .Values.gossip.existingSecret) }}
 {{- $_ := set $secrets (printf "%s-gossip" .Release.Name) (dict "keys" (randBytes 32 | b64enc)) }}
 {{- end }}

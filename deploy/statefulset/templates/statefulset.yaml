@@ -7,6 +7,7 @@
 {{- $join = append $join (printf "%s-%d.%s-peers:7602" $name . $name) }}
 {{- end }}
 {{- $generated := eq .Values.tls.mode "generated" }}
+{{- $workerSecret := include "codegraph.workerSecret" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -22,7 +23,8 @@ spec:
     matchLabels: { {{- include "codegraph.labels" . -}} }
   template:
     metadata:
-      labels: { {{- include "codegraph.labels" . -}} }
+      labels:
+        {{- include "codegraph.podLabels" (list (include "codegraph.labels" .) .Values) | nindent 8 }}
       annotations:
         checksum/config: {{ include "codegraph.config" . | sha256sum | quote }}
         prometheus.io/scrape: "true"
@@ -38,20 +40,7 @@ spec:
       priorityClassName: {{ . }}
       {{- end }}
       affinity:
-        podAntiAffinity:
-          {{- if eq .Values.placement.hosts "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: { {{- include "codegraph.labels" . -}} }
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: { {{- include "codegraph.labels" . -}} }
-          {{- end }}
+        {{- include "codegraph.affinity" . | nindent 8 }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -124,6 +113,9 @@ spec:
             {{- if .Values.http.enabled }}
             {{- include "codegraph.httpEnv" (list . $name) | nindent 12 }}
             {{- end }}
+            {{- if $workerSecret }}
+            - {name: CODEGRAPH_AUTH_WORKER_TOKEN_FILE, value: /etc/codegraph-worker-token/token}
+            {{- end }}
             # For `kubectl exec POD -- /cgctl`.
             {{- include "codegraph.clientEnv" . | nindent 12 }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
@@ -177,6 +169,9 @@ spec:
             {{- if .Values.http.webhookSecret }}
             - {name: webhook, mountPath: /etc/codegraph-webhook, readOnly: true}
             {{- end }}
+            {{- if $workerSecret }}
+            - {name: worker-token, mountPath: /etc/codegraph-worker-token, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: config
@@ -207,6 +202,10 @@ spec:
         {{- end }}
         {{- with .Values.http.webhookSecret }}
         - name: webhook
+          secret: {secretName: {{ . }}, defaultMode: 0440}
+        {{- end }}
+        {{- with $workerSecret }}
+        - name: worker-token
           secret: {secretName: {{ . }}, defaultMode: 0440}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}

@@ -13,13 +13,20 @@ spec:
     matchLabels: { {{- include "codegraph.workerLabels" . -}} }
   template:
     metadata:
-      labels: { {{- include "codegraph.workerLabels" . -}} }
+      labels:
+        {{- include "codegraph.podLabels" (list (include "codegraph.workerLabels" .) $worker) | nindent 8 }}
+      {{- with $worker.knownHosts }}
+      annotations: {checksum/known-hosts: {{ sha256sum . | quote }}}
+      {{- end }}
     spec:
       {{- include "codegraph.pod" . | nindent 6 }}
       {{- include "codegraph.scheduling" $worker | nindent 6 }}
+      {{- with $worker.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       containers:
         - name: worker
-          image: "{{ $worker.image.repository }}:{{ $worker.image.tag | default (include "codegraph.tag" .) }}"
+          image: "{{ include "codegraph.imageName" (list $worker.image.repository ($worker.image.tag | default (include "codegraph.tag" .)) $worker.image.digest) }}"
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [/cgctl]
           args: [job, work, --cache=/var/cache/codegraph/clones, --memory-mib={{ $worker.memory }}]
@@ -33,14 +40,31 @@ spec:
             - {name: cache, mountPath: /var/cache/codegraph}
             - {name: tmp, mountPath: /tmp}
             {{- include "codegraph.clientMounts" . | nindent 12 }}
+            {{- if $worker.knownHosts }}
+            - {name: known-hosts, mountPath: /etc/ssh/ssh_known_hosts, subPath: hosts, readOnly: true}
+            {{- end }}
             {{- with $worker.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - name: cache
           emptyDir: {sizeLimit: {{ $worker.cacheSize }}}
         - name: tmp
           emptyDir: {}
-        {{- include "codegraph.clientVolumes" (list . $worker.tokenSecret) | nindent 8 }}
+        {{- include "codegraph.clientVolumes" (list . ($worker.tokenSecret | default (include "codegraph.workerSecret" .))) | nindent 8 }}
+        {{- if $worker.knownHosts }}
+        - name: known-hosts
+          configMap: {name: {{ .Release.Name }}-known-hosts}
+        {{- end }}
         {{- with $worker.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+{{- with $worker.knownHosts }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $.Release.Name }}-known-hosts
+  labels: { {{- include "codegraph.workerLabels" $ -}} }
+data:
+  hosts: {{ quote . }}
+{{- end }}
 {{- if $worker.autoscaling.enabled }}
 ---
 apiVersion: autoscaling/v2

@@ -19,6 +19,17 @@ data "aws_availability_zones" "available" {
   }
 }
 
+data "aws_eks_clusters" "existing" {}
+
+module "defaults" {
+  source         = "./defaults"
+  cluster_exists = contains(data.aws_eks_clusters.existing.names, var.name)
+}
+
+locals {
+  gp3 = coalesce(var.volume_type, module.defaults.volume_type) == "gp3"
+}
+
 module "vpc" {
   source  = "terraform-aws-modules/vpc/aws"
   version = "~> 6.0"
@@ -37,7 +48,7 @@ module "eks" {
   version = "~> 21.0"
 
   name                                     = var.name
-  kubernetes_version                       = var.kubernetes_version
+  kubernetes_version                       = coalesce(var.kubernetes_version, module.defaults.kubernetes_version)
   vpc_id                                   = module.vpc.vpc_id
   subnet_ids                               = module.vpc.private_subnets
   endpoint_public_access                   = true
@@ -51,7 +62,11 @@ module "eks" {
       before_compute       = true
       configuration_values = jsonencode({ enableNetworkPolicy = "true" })
     }
-    aws-ebs-csi-driver = { service_account_role_arn = aws_iam_role.pod["volumes"].arn }
+    aws-ebs-csi-driver = {
+      service_account_role_arn = aws_iam_role.pod["volumes"].arn
+      # EKS has only a gp2 class. This adds ebs-csi-default-sc, which is gp3.
+      configuration_values = local.gp3 ? jsonencode({ defaultStorageClass = { enabled = true } }) : null
+    }
   }
 
   # A volume cannot leave its zone, so each zone has its own group.
@@ -66,6 +81,14 @@ module "eks" {
   }
 
   node_security_group_additional_rules = {
+    gossip = {
+      description = "Gossip between codegraph nodes; the module opens only TCP"
+      type        = "ingress"
+      protocol    = "udp"
+      from_port   = 7602
+      to_port     = 7602
+      self        = true
+    }
     ops = {
       description                   = "cgctl upgrade reads metrics through the API server"
       type                          = "ingress"
@@ -180,7 +203,7 @@ resource "aws_s3_bucket_lifecycle_configuration" "backups" {
 output "helm_values" {
   description = "Values for the chart."
   value = yamlencode({
-    storage        = { className = "gp2" }
+    storage        = { className = local.gp3 ? "ebs-csi-default-sc" : "gp2" }
     backup         = { location = "s3://${aws_s3_bucket.backups.id}/${var.release}?region=${var.region}" }
     serviceAccount = { annotations = { "eks.amazonaws.com/role-arn" = aws_iam_role.pod["nodes"].arn } }
   })

@@ -27,8 +27,19 @@ variable "release" {
 }
 
 variable "kubernetes_version" {
-  type    = string
-  default = "1.34"
+  description = "Default: 1.35 for a new cluster, else 1.34. Replicas are spread over zones from 1.35 on."
+  type        = string
+  default     = null
+}
+
+variable "volume_type" {
+  description = "gp2 or gp3. Default: gp3 for a new cluster, else gp2."
+  type        = string
+  default     = null
+  validation {
+    condition     = contains(["gp2", "gp3"], coalesce(var.volume_type, "gp3"))
+    error_message = "The volume type must be gp2 or gp3."
+  }
 }
 
 variable "instance_type" {
