@@ -349,7 +349,7 @@ func upgradeManifest(t *testing.T, previous string, clusterVersion int) {
 	k.apply("kubectl", "apply", "-f", write(t, k.dir, "previous.yaml", strings.ReplaceAll(
 		read(t, previous+"/deploy/statefulset/codegraph.yaml"), ":latest", ":previous")))
 	k.awaitRollout()
-	k.contains(k.cgctl("upgrade", "status"), fmt.Sprintf("cluster version %d;", clusterVersion))
+	k.contains(k.cgctl("upgrade", "status"), fmt.Sprintf("# cluster version %d", clusterVersion))
 
 	verify := k.startLoad()
 	k.apply("kubectl", "apply", "-f", chart+"/codegraph.yaml")
