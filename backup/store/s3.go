@@ -25,6 +25,7 @@ const (
 
 type bucket struct {
 	client       *minio.Client
+	credentials  *credentialChain
 	name, prefix string
 	put          minio.PutObjectOptions
 }
@@ -42,9 +43,10 @@ func openS3(l Location) (Store, error) {
 	}
 	transport.ResponseHeaderTimeout = responseTimeout
 	b := &bucket{name: l.Bucket, prefix: strings.TrimLeft(l.Path+"/", "/"),
-		put: minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true}}
+		credentials: newCredentialChain(os.Getenv),
+		put:         minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true}}
 	b.client, err = minio.New(endpoint.Host, &minio.Options{Secure: secure, Transport: transport,
-		Creds:  credentials.NewChainCredentials(credentialChain(os.Getenv)),
+		Creds:  credentials.New(b.credentials),
 		Region: cmp.Or(l.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")),
 		BucketLookup: map[string]minio.BucketLookupType{"true": minio.BucketLookupPath,
 			"false": minio.BucketLookupDNS}[l.PathStyle]})
@@ -54,22 +56,11 @@ func openS3(l Location) (Store, error) {
 	return b, err
 }
 
-// credentialChain is the AWS order: environment, shared file, then the role of the web identity,
-// container or instance.
-func credentialChain(env func(string) string) []credentials.Provider {
-	chain := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
-	role := cmp.Or(env("AWS_WEB_IDENTITY_TOKEN_FILE"), env("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
-		env("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"))
-	if role != "" || !strings.EqualFold(env("AWS_EC2_METADATA_DISABLED"), "true") {
-		chain = append(chain, &credentials.IAM{Client: &http.Client{Timeout: 5 * time.Second}})
-	}
-	return chain
-}
-
 // request bounds an operation and classifies its error.
 func (b *bucket) request(ctx context.Context, name string, do func(context.Context) error) error {
 	bounded, cancel := context.WithTimeout(ctx, objectTimeout)
 	defer cancel()
+	earlier := b.credentials.anonymous.Load()
 	err := do(bounded)
 	if err == nil || graph.KindOf(err) != graph.KindOther {
 		return err
@@ -83,6 +74,10 @@ func (b *bucket) request(ctx context.Context, name string, do func(context.Conte
 	case reply.Code == minio.NoSuchKey:
 		return missing(name)
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
+		if why := b.credentials.anonymous.Load(); why != earlier {
+			return graph.Errorf("", why.Kind, "bucket %s denied access to %s: %w", b.name, name, why).
+				WithRemedy("check the AWS credentials")
+		}
 		return graph.Errorf("", graph.KindForbidden, "bucket %s denied access to %s: %q", b.name, name,
 			reply.Code).WithRemedy("check the AWS credentials and the bucket's policy")
 	case status >= 300 && status < 500 && status != http.StatusTooManyRequests:

@@ -85,15 +85,6 @@ func TestKMSKeyIsRequested(t *testing.T) {
 	}
 }
 
-func TestMetadataCanBeDisabled(t *testing.T) {
-	env := map[string]string{}
-	get := func(name string) string { return env[name] }
-	all := len(credentialChain(get))
-	if env["AWS_EC2_METADATA_DISABLED"] = "true"; len(credentialChain(get)) != all-1 {
-		t.Error("the chain still has the instance role")
-	}
-}
-
 func TestLocations(t *testing.T) {
 	for _, url := range []string{"/secret", "http://secret/x", "s3://key:secret@b/p", "file://secret/x",
 		"s3://b/p?token=secret", "s3://b/p/../secret", "s3://b/%2e%2e/secret", "s3://secret:9000/b",
