@@ -65,7 +65,9 @@ type Import struct {
 	room    *semaphore.Weighted
 	written Written
 
-	indexing indexing
+	indexing  indexing
+	queue     embedQueue
+	rateLimit rateLimitGate
 
 	ctx    context.Context // ends with the caller's, or with the first failure
 	cancel context.CancelCauseFunc
@@ -93,7 +95,7 @@ func (c *Client) OpenImport(ctx context.Context, opts OpenOptions) (*Import, err
 		return nil, err
 	}
 	im := &Import{client: c, opts: opts, resp: resp, room: semaphore.NewWeighted(c.opts.InFlight),
-		ending: make(turn, 1)}
+		ending: make(turn, 1), rateLimit: rateLimitGate{retrying: make(turn, 1)}}
 	im.ctx, im.cancel = context.WithCancelCause(ctx)
 	im.beat.Add(1)
 	go im.renew()

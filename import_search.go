@@ -3,13 +3,10 @@ package codegraph
 import (
 	"context"
 	"slices"
-	"strings"
 
 	ingestv1 "github.com/codegraphdb/codegraph/api/codegraph/ingest/v1"
-	"github.com/codegraphdb/codegraph/embed"
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/graph/document"
-	"github.com/codegraphdb/codegraph/internal/vectorize"
 )
 
 // SearchIndexing says what Import.PutSource stores for search.
@@ -22,9 +19,6 @@ const (
 	IndexWithSource                          // source text, and vectors of whole definitions
 	IndexWithoutSource                       // only names, signatures and documentation
 )
-
-// embedBatch is how many texts are embedded at a time.
-const embedBatch = 32
 
 // indexing is how an import writes search documents.
 type indexing struct {
@@ -78,7 +72,8 @@ func (im *Import) storedModels() []string {
 }
 
 // PutSource is Put for a file that search should cover: it also stores the file's symbols, text
-// and vectors, as OpenOptions.Index says. Changed text needs a changed facts.ContentHash.
+// and vectors, as OpenOptions.Index says. Changed text needs a changed facts.ContentHash. Files share
+// requests to an embedding model, so its failure may be returned by a later call or by Seal.
 func (im *Import) PutSource(ctx context.Context, facts *graph.OwnerFacts, text []byte) error {
 	rows, err := im.diff(facts)
 	if err != nil {
@@ -89,59 +84,7 @@ func (im *Import) PutSource(ctx context.Context, facts *graph.OwnerFacts, text [
 			text = nil
 		}
 		ref := document.Ref{Slot: facts.Home, Owner: facts.Owner()}
-		more, err := im.documentRows(ctx, ref, document.New(facts, text))
-		if err != nil {
-			im.fail(err) // the file must not be committed without its rows
-			return err
-		}
-		rows = append(rows, more...)
+		return im.putFile(ctx, pendingFile{ref, document.New(facts, text), rows})
 	}
 	return im.write(ctx, rows)
-}
-
-// documentRows encodes a document with the vectors of exactly the wanted models.
-func (im *Import) documentRows(ctx context.Context, ref document.Ref, d *document.Document) (
-	[]graph.Row, error) {
-	var all []document.Vectors
-	for _, m := range im.resp.GetSearch().GetModels() {
-		codes, ok := d.Codes(m.GetId(), int(m.GetDimensions()))
-		if !ok {
-			var err error
-			if codes, err = im.client.embedDocument(ctx, m, d); err != nil {
-				return nil, graph.Errorf("", graph.KindOf(err), "embedding %s: %w", d.Path, err)
-			}
-		}
-		all = append(all, document.Vectors{Model: m.GetId(), Dim: int(m.GetDimensions()), Codes: codes})
-	}
-	d.Vectors = all
-	return d.Rows(ref)
-}
-
-func (c *Client) embedDocument(ctx context.Context, m *ingestv1.Model, d *document.Document) (
-	[]int8, error) {
-	out := make([]int8, 0, len(d.Symbols)*int(m.GetDimensions()))
-	for batch := range slices.Chunk(d.Symbols, embedBatch) {
-		texts := make([]string, len(batch))
-		for i := range batch {
-			s := &batch[i]
-			texts[i] = strings.ToValidUTF8(embed.Symbol{Name: s.Name, Container: s.Container,
-				Path: d.Path, Signature: s.Signature, Doc: s.Doc, Body: d.Body(s)}.Text(), " ")
-		}
-		codes, err := c.embed(ctx, m.GetId(), texts)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, codes...)
-	}
-	return out, nil
-}
-
-// embed runs the built-in model in this process, and any other on a node.
-func (c *Client) embed(ctx context.Context, model string, texts []string) ([]int8, error) {
-	if model == embed.BuiltinID {
-		return vectorize.Texts(ctx, embed.Builtin(), texts)
-	}
-	resp, err := ask(ctx, c, ingestv1.NewEmbeddingServiceClient, ingestv1.EmbeddingServiceClient.Embed,
-		&ingestv1.EmbedRequest{ModelId: model, Texts: texts})
-	return document.ConvertCodes[int8](resp.GetCodes()), err
 }

@@ -206,6 +206,9 @@ func (im *Import) send(l *lane, b *graph.Batch) (uint64, error) {
 // Seal deletes what the owners of the base wrote that were not put (but for a partial import),
 // sends what is left and tells every shard that got something that nothing follows.
 func (im *Import) Seal(ctx context.Context) error {
+	if err := im.mustWriteFiles(ctx, im.queue.drain()); err != nil {
+		return err
+	}
 	if !im.opts.Partial && !im.opts.Edit {
 		for _, owner := range im.base.rest() {
 			old, err := im.base.take(owner, "")

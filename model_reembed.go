@@ -19,6 +19,7 @@ import (
 
 const (
 	reembedWorkers = 4
+	reembedFiles   = 32 // share requests to the model
 	// reembedRound is how often progress is committed, and so the most work that a kill loses.
 	reembedRound = 2 * time.Minute
 )
@@ -91,22 +92,23 @@ func (r *reembedding) files(ctx context.Context, im *Import) (done bool, err err
 	r.checked, r.began = 0, time.Time{}
 	g, failed := errgroup.WithContext(ctx) // files in progress finish after a failure
 	g.SetLimit(reembedWorkers)
-	for _, owner := range owners {
+	for group := range slices.Chunk(owners, reembedFiles) {
 		if failed.Err() != nil || r.timeUp() {
 			break
 		}
 		g.Go(func() error {
-			wrote, err := r.file(ctx, im, document.RefOf(im.base.owners[owner][0].Key))
+			missing, err := r.withoutVectors(ctx, im, group)
 			if err != nil {
 				return err
 			}
+			written, err := im.writeFiles(ctx, missing)
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			if r.checked++; wrote && r.began.IsZero() {
+			if r.checked += len(group) - len(missing) + written; written > 0 && r.began.IsZero() {
 				r.began = time.Now()
 			}
 			r.progress(ModelProgress{Repo: r.repo, Done: r.checked, Total: len(owners)})
-			return nil
+			return err
 		})
 	}
 	err = g.Wait()
@@ -119,25 +121,25 @@ func (r *reembedding) timeUp() bool {
 	return !r.began.IsZero() && time.Since(r.began) > reembedRound
 }
 
-func (r *reembedding) file(ctx context.Context, im *Import, ref document.Ref) (bool, error) {
-	sections, err := r.client.readDocument(ctx, ref, im.BaseTimestamp())
-	if err != nil {
-		return false, err
-	}
-	d := &document.Document{}
-	for section, data := range sections {
-		if d.Decode(section, data) != nil {
-			return false, nil // searches report it; it must not block the change
+// withoutVectors reads the documents of owners, and returns those that lack the model's vectors.
+func (r *reembedding) withoutVectors(ctx context.Context, im *Import, owners []graph.OwnerID) (
+	missing []pendingFile, err error) {
+	for _, owner := range owners {
+		ref := document.RefOf(im.base.owners[owner][0].Key)
+		sections, err := r.client.readDocument(ctx, ref, im.BaseTimestamp())
+		if err != nil {
+			return nil, err
+		}
+		d, damaged := &document.Document{}, false // searches report damage; it must not block the change
+		for section, data := range sections {
+			damaged = damaged || d.Decode(section, data) != nil
+		}
+		_, has := d.Codes(r.model.GetId(), int(r.model.GetDimensions()))
+		if !damaged && !has && len(d.Symbols) > 0 {
+			missing = append(missing, pendingFile{ref: ref, doc: d})
 		}
 	}
-	if _, has := d.Codes(r.model.GetId(), int(r.model.GetDimensions())); has || len(d.Symbols) == 0 {
-		return false, nil
-	}
-	rows, err := im.documentRows(ctx, ref, d)
-	if err != nil {
-		return false, err
-	}
-	return true, im.write(ctx, rows)
+	return missing, nil
 }
 
 // readDocument returns the encoded sections of a stored document; none if there is no document.

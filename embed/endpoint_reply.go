@@ -84,13 +84,15 @@ func (e *endpoint) statusError(resp *http.Response, body []byte) error {
 	}
 	switch {
 	case status == http.StatusTooManyRequests:
-		return &transientError{"rate-limited: " + message, retryAfter(resp.Header)}
+		// OpenAI uses the same status for an account without credit.
+		return &transientError{message: "rate-limited: " + message, wait: retryAfter(resp.Header),
+			limited: !containsAny(string(body), "insufficient_quota")}
 	// There is no agreed status for an input with too many tokens: llama-server answers 500.
 	case status <= 500 && containsAny(strings.ToLower(message), "too large", "too long",
 		"context length", "context size", "batch size", "too many tokens", "must have less than"):
 		return errorf(graph.KindLimit, "%s: %s: %w", e.peer, message, errTooLarge)
 	case isTransient(status):
-		return &transientError{message, retryAfter(resp.Header)}
+		return &transientError{message: message, wait: retryAfter(resp.Header)}
 	}
 	kind := graph.KindInvalid
 	if status == http.StatusNotFound {

@@ -142,6 +142,24 @@ func TestEndpointLongRetryAfterThenDown(t *testing.T) {
 	wantError(t, err, graph.KindUnavailable, "attempt 4")
 }
 
+func TestOnlyARateLimitIsWorthWaitingFor(t *testing.T) {
+	for _, c := range []struct {
+		status           int
+		retryAfter, body string
+		want             graph.Reason
+	}{{429, "", "", graph.ReasonProviderLimit}, {429, "3600", "", ""}, {503, "", "", ""},
+		{429, "", `{"error": {"code": "insufficient_quota"}}`, ""}} {
+		m, _ := mockEndpoint(t, func(w http.ResponseWriter, _ []string) {
+			w.Header().Set("Retry-After", c.retryAfter)
+			w.WriteHeader(c.status)
+			_, _ = io.WriteString(w, c.body)
+		})
+		if _, err := m.Embed(t.Context(), []string{"a"}); graph.ReasonOf(err) != c.want {
+			t.Errorf("%+v: reason %q: %v", c, graph.ReasonOf(err), err)
+		}
+	}
+}
+
 func TestEndpointHangs(t *testing.T) {
 	m, _ := mockEndpoint(t, func(http.ResponseWriter, []string) { <-t.Context().Done() })
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

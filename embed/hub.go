@@ -19,7 +19,17 @@ import (
 
 const downloadTimeout = 15 * time.Minute
 
-var isHubName = regexp.MustCompile(`^\w[\w.-]*/\w[\w.-]*$`).MatchString
+var hubName = regexp.MustCompile(`^\w[\w.-]*/\w[\w.-]*(@\w[\w.-]*)?$`)
+
+// isHubName accepts ORG/NAME, and ORG/NAME@REVISION unless a directory has that name.
+func isHubName(name string) bool {
+	if strings.Contains(name, "@") {
+		if _, err := os.Stat(name); err == nil {
+			return false
+		}
+	}
+	return hubName.MatchString(name)
+}
 
 // openFromHub loads a cached model or downloads it. A model enters the cache only after it has
 // loaded, and is never refreshed, because new weights would not match the stored vectors.
@@ -67,8 +77,9 @@ func openFromHub(ctx context.Context, name, cacheDir string) (Model, error) {
 
 func download(ctx context.Context, name, file, dir string) error {
 	hub := strings.TrimRight(cmp.Or(os.Getenv("HF_ENDPOINT"), "https://huggingface.co"), "/")
+	repo, revision, _ := strings.Cut(name, "@")
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
-		hub+"/"+name+"/resolve/main/"+file, nil)
+		hub+"/"+repo+"/resolve/"+cmp.Or(revision, "main")+"/"+file, nil)
 	if err != nil || req.URL.Host == "" {
 		return errorf(graph.KindInvalid, "HF_ENDPOINT is not a valid URL")
 	}
@@ -79,11 +90,11 @@ func download(ctx context.Context, name, file, dir string) error {
 	defer func() { _ = resp.Body.Close() }()
 	switch status := resp.StatusCode; {
 	case isTransient(status):
-		return &transientError{statusText(status), retryAfter(resp.Header)}
+		return &transientError{message: statusText(status), wait: retryAfter(resp.Header)}
 	case status != http.StatusOK:
 		return errorf(graph.KindNotFound, "cannot download %s of model %q from %s: %s",
 			file, name, req.URL.Host, statusText(status)).
-			WithRemedy("name a public model, or a directory as ./%s", name)
+			WithRemedy("name a public model and one of its revisions, or a directory as ./%s", name)
 	case resp.ContentLength > model2vec.MaxFileBytes:
 		return errorf(graph.KindLimit, "%s of model %q exceeds %d bytes",
 			file, name, model2vec.MaxFileBytes)

@@ -67,3 +67,37 @@ func TestHub(t *testing.T) {
 	_, err = open("org/tiny")
 	wantError(t, err, graph.KindInvalid, "download it again")
 }
+
+func TestHubRevision(t *testing.T) {
+	const commit = "0123456789abcdef0123456789abcdef01234567"
+	tiny, err := filepath.Abs(tinyModel)
+	check(t, err)
+	server := httptest.NewServer(http.StripPrefix("/org/tiny/resolve/"+commit,
+		http.FileServer(http.Dir(tiny))))
+	defer server.Close()
+	t.Setenv("HF_ENDPOINT", server.URL)
+	o := Options{CacheDir: t.TempDir()}
+	_, err = Open(t.Context(), "model2vec:org/tiny@"+commit, o)
+	check(t, err)
+	for _, name := range []string{"org/tiny", "org/tiny@v2"} { // not served from the pinned copy
+		_, err = Open(t.Context(), "model2vec:"+name, o)
+		wantError(t, err, graph.KindNotFound, "cannot download")
+	}
+	_, err = Open(t.Context(), "model2vec:org/tiny@../"+commit, o)
+	wantError(t, err, graph.KindNotFound, "no such file")
+
+	t.Chdir(t.TempDir())
+	check(t, os.CopyFS("models/tiny@2", os.DirFS(tiny)))
+	_, err = Open(t.Context(), "model2vec:models/tiny@2", o)
+	check(t, err)
+}
+
+func TestUnigramModelIsRefused(t *testing.T) {
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, os.DirFS(tinyModel)))
+	check(t, os.WriteFile(filepath.Join(dir, "tokenizer.json"), []byte(`{"normalizer": null,
+		"pre_tokenizer": {"type": "Metaspace"},
+		"model": {"type": "Unigram", "unk_id": 0, "vocab": [["[UNK]", 0], ["read", -1.5]]}}`), 0o600))
+	_, err := Open(t.Context(), "model2vec:"+dir, Options{})
+	wantError(t, err, graph.KindUnsupported, `"Unigram": only WordPiece is supported (choose another`)
+}

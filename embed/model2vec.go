@@ -30,7 +30,8 @@ func loadModel2Vec(name, dir string) (Model, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		kind = graph.KindNotFound
 	case errors.Is(err, model2vec.ErrUnsupported):
-		kind = graph.KindUnsupported
+		return nil, errorf(graph.KindUnsupported, "Model2Vec model %q: %w", name, err).
+			WithRemedy("choose another model, or serve this one as openai:MODEL@BASEURL")
 	}
 	return nil, errorf(kind, "Model2Vec model %q: %w", name, err)
 }

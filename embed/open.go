@@ -28,6 +28,7 @@ type Options struct {
 //	builtin
 //	model2vec:DIR
 //	model2vec:ORG/NAME     downloaded once from huggingface.co, or from $HF_ENDPOINT
+//	model2vec:ORG/NAME@REV the same at a commit or tag instead of the branch main
 //	openai:MODEL@BASEURL   BASEURL/embeddings is asked once for the dimension
 //
 // ORG/NAME never means a directory; write ./ORG/NAME for that.

@@ -24,6 +24,7 @@ var defaultRetry = retryPolicy{attempts: 4, backoff: 250 * time.Millisecond, max
 type transientError struct {
 	message string
 	wait    time.Duration // from Retry-After
+	limited bool          // by a rate limit, which will reset
 }
 
 func (e *transientError) Error() string { return e.message }
@@ -45,6 +46,9 @@ func (p retryPolicy) do(ctx context.Context, peer string, try func() error) erro
 		if attempt == p.attempts || wait > p.maxWait || limited && time.Until(deadline) < wait {
 			failure := errorf(graph.KindUnavailable, "%s is unavailable (attempt %d): %w",
 				peer, attempt, err)
+			if transient.limited && wait <= p.maxWait {
+				failure = failure.WithReason(graph.ReasonProviderLimit)
+			}
 			if transient.wait > 0 {
 				return failure.WithRemedy("retry in %s", transient.wait.Round(time.Second))
 			}

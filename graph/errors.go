@@ -96,6 +96,9 @@ const (
 // ReasonRateLimited marks a request over its caller's rate limit.
 const ReasonRateLimited Reason = "RATE_LIMITED"
 
+// ReasonProviderLimit says that an embedding provider refuses requests until its rate limit resets.
+const ReasonProviderLimit Reason = "PROVIDER_LIMIT"
+
 // ReasonNotEnabled marks a feature that needs newer nodes or a higher cluster version.
 const ReasonNotEnabled Reason = "NOT_ENABLED"
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/json"
+	"fmt"
 	"hash/crc32"
 	"math"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/codegraphdb/codegraph"
 	queryv1 "github.com/codegraphdb/codegraph/api/codegraph/query/v1"
@@ -22,6 +24,7 @@ import (
 type provider struct {
 	spec         string
 	quota, texts atomic.Int64
+	limited      atomic.Int64 // requests that are yet to be refused by a rate limit
 	key          atomic.Value
 }
 
@@ -36,6 +39,10 @@ func newProvider(t *testing.T) *provider {
 
 func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.key.Store(r.Header.Get("Authorization"))
+	if p.limited.Add(-1) >= 0 {
+		w.WriteHeader(http.StatusTooManyRequests)
+		return
+	}
 	var req struct{ Input []string }
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || p.quota.Add(-1) < 0 {
 		http.Error(w, "no quota", http.StatusForbidden)
@@ -60,7 +67,7 @@ func TestModelChange(t *testing.T) {
 	past := s.ingest("shop", shopTree(), codegraph.IndexDefault)
 	before := s.fingerprint(0, 0)
 
-	p.quota.Store(30)
+	p.quota.Store(12)
 	_, err := s.SetModel(call(t), p.spec, nil)
 	if err == nil || !strings.Contains(err.Error(), "403") {
 		t.Fatalf("a provider that fails halfway: %v", err)
@@ -110,6 +117,37 @@ func TestModelChange(t *testing.T) {
 	}
 	req.Options, req.Filter = nil, &queryv1.SearchFilter{Repo: "tools"}
 	s.want(req, "Spill")
+}
+
+func TestIngestSharesRequestsAndOutlastsARateLimit(t *testing.T) {
+	t.Parallel()
+	n, p := single(t, twoShards), newProvider(t)
+	s := newSearcher(t, n)
+	if _, err := s.SetModel(call(t), p.spec, nil); err != nil {
+		t.Fatal(err)
+	}
+	tree := shopTree()
+	for i := range 100 {
+		tree[fmt.Sprint("p", i)] = []string{fmt.Sprintf("F%d a%[1]d bb%[1]d ccc%[1]d", i), "G a", "H b"}
+	}
+	hasty, err := codegraph.Dial(t.Context(), codegraph.Options{RetryFor: time.Nanosecond,
+		Addresses: []string{n.servers.clientL.Addr().String()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = hasty.Close() }()
+	patient := s.Client
+	s.Client = hasty
+	p.limited.Store(4) // all attempts of the node
+	p.quota.Store(11)  // for 306 texts in 32s
+	token := s.ingest("many", tree, codegraph.IndexDefault)
+	s.Client = patient
+	p.quota.Store(math.MaxInt32)
+	for _, i := range []int{0, 37, 99} {
+		s.want(&queryv1.SearchRequest{Text: fmt.Sprintf("a%d bb%[1]d ccc%[1]d", i),
+			Mode: queryv1.Ranking_RANKING_SEMANTIC, Options: &queryv1.ReadOptions{Token: token}},
+			fmt.Sprintf("F%d...", i))
+	}
 }
 
 func TestModelsAndKeyNeedConfiguration(t *testing.T) {

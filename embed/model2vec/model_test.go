@@ -49,6 +49,7 @@ func TestSum(t *testing.T) {
 
 func TestBadModels(t *testing.T) {
 	for _, c := range [][3]string{
+		{"WordPiece", "Unigram", `unsupported tokenizer "Unigram": only WordPiece`},
 		{"WordPiece", "BPE", `unsupported tokenizer "BPE"`},
 		{"BertNormalizer", "Precompiled", "unsupported normalizer"},
 		{"BertPreTokenizer", "ByteLevel", "unsupported pre-tokenizer"},

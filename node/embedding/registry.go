@@ -84,7 +84,8 @@ func (r *Registry) Embed(ctx context.Context, want cluster.EmbeddingModel, texts
 func errChanged(want cluster.EmbeddingModel, got embed.Model) error {
 	return graph.Errorf("", graph.KindConflict,
 		"%s is now model %q, but the stored vectors are of %q", want.Spec, got.ID(), want.ID).
-		WithRemedy("restore that model, or switch with `cgctl model set`")
+		WithRemedy("restore that model, pin it as model2vec:ORG/NAME@COMMIT, or switch with " +
+			"`cgctl model set`")
 }
 
 // open loads a model. The load continues if ctx ends, so a long download is not lost.
