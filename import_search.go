@@ -72,8 +72,8 @@ func (im *Import) storedModels() []string {
 }
 
 // PutSource is Put for a file that search should cover: it also stores the file's symbols, text
-// and vectors, as OpenOptions.Index says. Changed text needs a changed facts.ContentHash. Files share
-// requests to an embedding model, so its failure may be returned by a later call or by Seal.
+// and vectors, as OpenOptions.Index says. Changed text needs a changed facts.ContentHash.
+// Files share requests to an embedding model, so a later call or Seal may return its failure.
 func (im *Import) PutSource(ctx context.Context, facts *graph.OwnerFacts, text []byte) error {
 	rows, err := im.diff(facts)
 	if err != nil {
