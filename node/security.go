@@ -40,7 +40,7 @@ func (n *Node) openSecurity() (err error) {
 		Certificates: o.Secure()}
 	if o.OIDCIssuer != "" {
 		opts.OIDC = &auth.OIDC{Issuer: o.OIDCIssuer, Audience: o.OIDCAudience,
-			UserClaim: o.OIDCUserClaim, GroupsClaim: o.OIDCGroupsClaim}
+			UserClaim: o.OIDCUserClaim, GroupsClaim: o.OIDCGroupsClaim, Logger: n.logger}
 	}
 	s.guard = auth.NewGuard(opts)
 	s.leaderSeen.Store(new(time.Now()))

@@ -144,14 +144,11 @@ func (g *Guard) identifyToken(ctx context.Context, x *index, p *Principal, token
 	case g.isWorkerToken(sum):
 		p.becomeWorker()
 	case g.OIDC != nil && strings.Count(token, ".") == 2:
-		names, err := g.OIDC.verify(ctx, token, sum, g.Now)
+		jwt, err := g.OIDC.verify(ctx, token, sum, g.Now)
 		if err != nil {
 			return err
 		}
-		p.Name, p.Method = names[0], byOIDC
-		for _, name := range names {
-			p.Grants = append(p.Grants, x.grants[name]...)
-		}
+		p.becomeUser(jwt, x.grants)
 	default:
 		return unauthenticated("the token is unknown or was revoked")
 	}

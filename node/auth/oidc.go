@@ -2,14 +2,18 @@ package auth
 
 import (
 	"context"
+	"errors"
+	"log/slog"
 	"net/http"
-	"sync"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/sync/singleflight"
 	"golang.org/x/time/rate"
 
+	"github.com/codegraphdb/codegraph/cluster/access"
 	"github.com/codegraphdb/codegraph/graph"
 )
 
@@ -24,50 +28,79 @@ type OIDC struct {
 	Issuer, Audience       string
 	UserClaim, GroupsClaim string
 
-	discovery singleflight.Group
-	mu        sync.Mutex
-	client    *http.Client
-	verifier  *oidc.IDTokenVerifier
-	verified  map[digest]verifiedJWT
+	Logger *slog.Logger
+
+	keys       atomic.Pointer[checkedKeys]
+	refreshing singleflight.Group // guards what follows
+	client     *http.Client
+	provider   *oidc.Provider
 }
 
 type verifiedJWT struct {
-	names   []string
-	expires time.Time
+	names       []string // of the user, then of its groups
+	expires     time.Time
+	omitsGroups bool
 }
 
-// verify returns the name of a JWT's user, followed by those of its groups.
 func (o *OIDC) verify(ctx context.Context, token string, sum digest, now func() time.Time) (
-	[]string, error) {
-	o.mu.Lock()
-	known, ok := o.verified[sum]
-	o.mu.Unlock()
-	if ok && now().Before(known.expires) {
-		return known.names, nil
-	}
-	verifier, err, _ := o.discovery.Do("", func() (any, error) { return o.discover(now) })
+	jwt verifiedJWT, err error) {
+	keys, err := o.currentKeys(now)
 	if err != nil {
-		return nil, graph.Errorf(op, graph.KindUnavailable, "cannot reach the OIDC issuer: %v", err)
+		return jwt, issuerUnavailable(err)
 	}
-	id, err := verifier.(*oidc.IDTokenVerifier).Verify(ctx, token)
+	if known, ok := keys.lookUp(sum); ok && now().Before(known.expires) {
+		return known, nil
+	}
+	id, err := keys.verifier.Verify(ctx, token)
 	var claims map[string]any
 	if err == nil {
 		err = id.Claims(&claims)
 	}
 	if err != nil {
-		return nil, unauthenticated("the JWT is invalid: %.300v", err)
+		return jwt, jwtError(err)
 	}
-	names, err := o.names(claims)
-	if err != nil {
-		return nil, err
+	jwt = verifiedJWT{expires: id.Expiry, omitsGroups: o.omitsGroups(claims)}
+	if jwt.names, err = o.names(claims); err != nil {
+		return jwt, err
 	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.verified == nil || len(o.verified) >= maxCachedJWTs {
-		o.verified = map[digest]verifiedJWT{}
+	if jwt.omitsGroups {
+		o.Logger.Warn(omittedGroups, "user", jwt.names[0])
 	}
-	o.verified[sum] = verifiedJWT{names, id.Expiry}
-	return names, nil
+	keys.remember(sum, jwt)
+	return jwt, nil
+}
+
+func issuerUnavailable(err error) error {
+	return graph.Errorf(op, graph.KindUnavailable, "cannot reach the OIDC issuer: %.300v", err)
+}
+
+func jwtError(err error) error {
+	// go-oidc has no error type for this.
+	if strings.HasPrefix(err.Error(), "failed to verify signature: fetching keys") {
+		return issuerUnavailable(err)
+	}
+	if _, expired := errors.AsType[*oidc.TokenExpiredError](err); expired {
+		return graph.Errorf(op, graph.KindUnauthorized, "the JWT is invalid: %v", err).
+			WithRemedy("get a new JWT; for a long command, keep a fresh one in the file of --token-file")
+	}
+	return unauthenticated("the JWT is invalid: %.300v", err)
+}
+
+const omittedGroups = "the JWT omits the user's groups, so no group's grant applies"
+
+// omitsGroups recognizes the claims that replace a list of groups that is too long for a JWT.
+func (o *OIDC) omitsGroups(claims map[string]any) bool {
+	elsewhere, _ := claims["_claim_names"].(map[string]any)
+	return claims[o.GroupsClaim] == nil &&
+		(elsewhere[o.GroupsClaim] != nil || o.GroupsClaim == "groups" && claims["hasgroups"] == true)
+}
+
+// becomeUser gives a caller the grants of a JWT's user and groups.
+func (p *Principal) becomeUser(jwt verifiedJWT, grants map[string][]access.Grant) {
+	p.Name, p.Method, p.omitsGroups = jwt.names[0], byOIDC, jwt.omitsGroups
+	for _, name := range jwt.names {
+		p.Grants = append(p.Grants, grants[name]...)
+	}
 }
 
 func (o *OIDC) names(claims map[string]any) ([]string, error) {
@@ -89,22 +122,6 @@ func (o *OIDC) names(claims map[string]any) ([]string, error) {
 		}
 	}
 	return names, nil
-}
-
-// discover runs in one goroutine at a time.
-func (o *OIDC) discover(now func() time.Time) (*oidc.IDTokenVerifier, error) {
-	if o.verifier != nil {
-		return o.verifier, nil
-	}
-	if o.client == nil {
-		o.client = &http.Client{Timeout: issuerTimeout, Transport: throttled{rate.NewLimiter(1, 4)}}
-	}
-	provider, err := oidc.NewProvider(oidc.ClientContext(context.Background(), o.client), o.Issuer)
-	if err != nil {
-		return nil, err
-	}
-	o.verifier = provider.Verifier(&oidc.Config{ClientID: o.Audience, Now: now})
-	return o.verifier, nil
 }
 
 // throttled protects the issuer: every JWT with an unknown signature makes us fetch its keys.

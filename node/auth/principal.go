@@ -26,6 +26,8 @@ type Principal struct {
 	TokenID  string
 	Grants   []access.Grant
 	Enforced bool // false while authentication is off: everything is allowed
+
+	omitsGroups bool // of its JWT
 }
 
 type callKey struct{}
@@ -112,8 +114,12 @@ func (p *Principal) forbid(needs string, args ...any) error {
 	if !p.Identified() {
 		return unauthenticated("this cluster requires authentication")
 	}
+	remedy := "an admin can run `cgctl auth grant`"
+	if p.omitsGroups {
+		remedy = omittedGroups + ": have the issuer send fewer groups, or grant the user a role"
+	}
 	return graph.Errorf(op, graph.KindForbidden, "user %q needs "+needs,
-		append([]any{p.Name}, args...)...).WithRemedy("an admin can run `cgctl auth grant`")
+		append([]any{p.Name}, args...)...).WithRemedy("%s", remedy)
 }
 
 func unauthenticated(format string, args ...any) error {
