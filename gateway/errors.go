@@ -84,10 +84,7 @@ func writeError(w http.ResponseWriter, err error) {
 		}
 	}
 	status := statusOf(err)
-	switch status {
-	case http.StatusUnauthorized:
-		w.Header().Set("WWW-Authenticate", `Bearer realm="codegraph"`)
-	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
+	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "1")
 	}
 	_ = writeJSON(w, status, map[string]errorBody{"error": body}) // it always marshals

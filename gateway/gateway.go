@@ -38,8 +38,10 @@ type Options struct {
 	// Origins may call the API from a browser, besides the gateway's own.
 	Origins  []string
 	Webhooks Webhooks
-	Version  string
-	Logger   *slog.Logger
+	// OIDCIssuer, if set, is announced to OAuth clients.
+	OIDCIssuer string
+	Version    string
+	Logger     *slog.Logger
 	// Observe, if set, is called after each request.
 	Observe func(route, outcome string, status int, took time.Duration)
 }
@@ -69,6 +71,9 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	outcome := "ok"
 	if err != nil {
 		outcome = strings.ReplaceAll(graph.KindOf(err).String(), " ", "_")
+		if statusOf(err) == http.StatusUnauthorized {
+			w.Header().Set("WWW-Authenticate", g.challenge(r))
+		}
 		writeError(out, err)
 	} else if out.status >= http.StatusBadRequest {
 		outcome = "invalid"

@@ -36,7 +36,7 @@ func (g *gateway) checkOrigin(out http.Header, r *http.Request, rt *route) error
 		}
 	} else if slices.Contains(g.Origins, origin) {
 		out.Set("Access-Control-Allow-Origin", origin)
-		out.Set("Access-Control-Expose-Headers", "Retry-After")
+		out.Set("Access-Control-Expose-Headers", "Retry-After, WWW-Authenticate")
 		return nil
 	} else if u, err := url.Parse(origin); err == nil && strings.EqualFold(u.Host, r.Host) {
 		return nil

@@ -94,7 +94,7 @@ func (g *gateway) table() []*route {
 	add(adminTimeout, "/api/v1/webhooks", g.webhookRoutes())
 	add(analysisTimeout, "", []*route{{method: http.MethodPost, path: "/mcp", access: asCaller,
 		bodyLimit: requestLimit, serve: g.mcp()}})
-	add(adminTimeout, "", static("/api/v1/openapi.json", g.openAPI()),
+	add(adminTimeout, "", g.metadataRoutes(), static("/api/v1/openapi.json", g.openAPI()),
 		static("/ui/*", console.Handler("/ui/")),
 		static("/ui", http.RedirectHandler("/ui/", http.StatusFound)),
 		static("/", http.RedirectHandler("/ui/", http.StatusFound)))

@@ -33,7 +33,7 @@ func (c *command) gatewayCommand() *cobra.Command {
 		"client ports of the nodes")
 	cmd.Flags().Bool("insecure", false, "connect to remote nodes, and serve, without TLS")
 	for _, s := range settings.All {
-		if slices.Contains([]string{"tls-ca", "listen-ops", "log-level"}, s.Key) ||
+		if slices.Contains([]string{"tls-ca", "listen-ops", "log-level", "oidc-issuer"}, s.Key) ||
 			slices.ContainsFunc(settings.HTTPSettings, func(h settings.Setting) bool {
 				return h.Key == s.Key
 			}) {

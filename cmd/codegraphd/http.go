@@ -61,7 +61,7 @@ func serveHTTP(client *codegraph.Client, o *settings.Options, metrics *node.Requ
 	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 64 << 10, ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug),
 		Handler: gateway.New(gateway.Options{Client: client, Hosts: hosts, Origins: o.HTTPOrigins,
-			Version: version, Logger: o.Logger, Observe: metrics.ObserveHTTP,
+			Version: version, Logger: o.Logger, Observe: metrics.ObserveHTTP, OIDCIssuer: o.OIDCIssuer,
 			Webhooks: gateway.Webhooks{SecretFile: o.WebhookSecretFile, TokenFile: o.WebhookTokenFile,
 				Token: o.WorkerToken}})}
 	go func() {

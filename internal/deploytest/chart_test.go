@@ -66,6 +66,8 @@ func TestChartOptions(t *testing.T) {
 			[]string{"codegraphd@" + digest}, nil},
 		{"gateway.enabled=true,gateway.tracks.blue.tag=v3,image.digest=" + digest,
 			"Deployment/db-gateway-blue", []string{"codegraphd:v3"}, []string{digest}},
+		{"gateway.enabled=true,config.oidc-issuer=https://id.example", "Deployment/db-gateway-blue",
+			[]string{"CODEGRAPH_OIDC_ISSUER", "https://id.example"}, nil},
 		{"podLabels.team=a", "StatefulSet/db", []string{"team: a"}, nil},
 		{"worker.podLabels.team=a,worker.affinity.podAffinity.x=y", "Deployment/db-worker",
 			[]string{"team: a", "podAffinity"}, nil},

@@ -68,6 +68,9 @@ spec:
             {{- end }}
           env:
             {{- include "codegraph.httpEnv" (list $ $name) | nindent 12 }}
+            {{- with get ($.Values.config | default dict) "oidc-issuer" }}
+            - {name: CODEGRAPH_OIDC_ISSUER, value: {{ quote . }}}
+            {{- end }}
           ports:
             - {name: http, containerPort: 7604}
             - {name: ops, containerPort: 7603}
