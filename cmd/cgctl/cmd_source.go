@@ -83,6 +83,11 @@ func describeSource(ctx context.Context, req *adminv1.AddJobRequest, arg string)
 		req.Repo = cmp.Or(req.GetRepo(), ingest.RemoteName(arg))
 		return nil
 	}
+	if path, name := bareRepository(ctx, arg); path != "" {
+		host, err := os.Hostname()
+		req.Source.Url, req.Source.Host, req.Repo = path, host, cmp.Or(req.GetRepo(), name)
+		return err
+	}
 	project, err := ingest.Discover(ctx, arg, ingest.DiscoverOptions{})
 	if err != nil {
 		return err

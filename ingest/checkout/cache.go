@@ -67,6 +67,9 @@ const config = `[core]
 	lowSpeedTime = 60
 [advice]
 	detachedHead = false
+[uploadpack]
+	allowFilter = true
+	allowAnySHA1InWant = true
 [init]
 	defaultBranch = main
 `

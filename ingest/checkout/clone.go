@@ -102,9 +102,26 @@ func (k *Clone) switchObjectFormat(ctx context.Context) error {
 func isHead(name string) bool { return name == "" || strings.HasPrefix(name, "HEAD") }
 
 func (k *Clone) fetch(ctx context.Context, show func(done, total uint64), refs ...string) error {
-	args := []string{"fetch", "--force", "--prune", "--no-tags", "--no-recurse-submodules",
-		"--progress", "--", k.src.URL}
-	return k.explain(k.run(ctx, io.Discard, &meter{show: show}, append(args, refs...)...))
+	command, from, partial := []string{"fetch"}, k.src.URL, k.isPartial(ctx)
+	if partial {
+		command, from = k.partialFetch(), partialRemote
+	}
+	depth := "--update-shallow"
+	if k.Shallow() {
+		depth = "--unshallow" // as far as the source goes by now
+	}
+	err := k.run(ctx, io.Discard, &meter{show: show}, slices.Concat(command, []string{depth, "--force",
+		"--prune", "--no-tags", "--no-recurse-submodules", "--progress", "--", from}, refs)...)
+	switch {
+	case !k.lacksObjects(err):
+		return k.explain(err)
+	case partial:
+		return k.incomplete("directories of its commits", err)
+	}
+	if err := k.becomePartial(ctx); err != nil {
+		return k.explain(err)
+	}
+	return k.fetch(ctx, show, refs...)
 }
 
 // readable says early that a credentials file is missing, which git would ask for a password.
@@ -176,6 +193,9 @@ func (k *Clone) Descends(ctx context.Context, commit, from string) (bool, error)
 
 // CheckOut makes the work tree that of a commit, and nothing else.
 func (k *Clone) CheckOut(ctx context.Context, commit string) error {
+	if err := k.fetchBlobs(ctx, commit); err != nil {
+		return err
+	}
 	if err := k.measure(ctx, commit); err != nil {
 		return err
 	}
@@ -245,7 +265,8 @@ func (k *Clone) explain(err error) error {
 		out.Remedy = "give --credentials a file with a login that may read it"
 	case e.says("Host key verification failed"):
 		out.Kind = graph.KindUnauthorized
-		out.Remedy = "add the host to known_hosts of the user that workers run as"
+		out.Remedy = "add the host's key to /etc/ssh/ssh_known_hosts where workers run, or to the " +
+			"chart's worker.knownHosts"
 	case e.says("dubious ownership"):
 		out.Kind = graph.KindForbidden
 		out.Remedy = "it belongs to another user than the workers run as: give a URL, or take it in " +

@@ -58,8 +58,12 @@ func (k *Clone) git(ctx context.Context, args ...string) (string, error) {
 func (k *Clone) run(ctx context.Context, out, said io.Writer, args ...string) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	command := args
+	for command[0] == "-c" {
+		command = command[2:]
+	}
 	limited, stop := context.WithTimeoutCause(ctx, k.cache.opts.Timeout, graph.Errorf(op,
-		graph.KindDeadline, "git %s took longer than %v", args[0], k.cache.opts.Timeout))
+		graph.KindDeadline, "git %s took longer than %v", command[0], k.cache.opts.Timeout))
 	defer stop()
 	tail := &tail{}
 	cmd := exec.CommandContext(limited, "git", args...)
@@ -88,7 +92,7 @@ func (k *Clone) run(ctx context.Context, out, said io.Writer, args ...string) er
 		return graph.Errorf(op, graph.KindUnavailable, "git is not installed on this machine").
 			WithRemedy("install git where workers run")
 	}
-	return &gitError{args[0], tail.String(), err}
+	return &gitError{command[0], tail.String(), err}
 }
 
 // watch ends a command by which the clone gets too large or the disk too full.

@@ -175,6 +175,11 @@ func (w *Worker) next(h *held, clone *checkout.Clone, line []string) (int, error
 	left, err := remaining(stored, h.job, line, func(commit, from string) (bool, error) {
 		return clone.Descends(h.ctx, commit, from)
 	})
+	if graph.IsKind(err, graph.KindConflict) && clone.Shallow() {
+		return 0, graph.Errorf("", graph.KindConflict, "the source is shallow, and its history does "+
+			"not reach %s, the current revision", render.ShortRevision(stored.GetRevision())).
+			WithRemedy("deepen it with `git fetch --unshallow`, or use `cgctl repo add --replace`")
+	}
 	if err != nil || len(left) == 0 {
 		return 0, err
 	}
