@@ -23,6 +23,7 @@ import (
 // checkJob is one `cgctl check`.
 type checkJob struct {
 	root, repo, base, policy string
+	omitExcepted             bool
 }
 
 func (a *app) checkCommand() *cobra.Command {
@@ -33,7 +34,7 @@ func (a *app) checkCommand() *cobra.Command {
 			"Report the changed symbols, what they affect, the tests to run, and violations of the " +
 			"policy. -o markdown and -o sarif are for pull requests. The exit code is 8 if a rule " +
 			"fails or cannot be evaluated.",
-		Example:     "  cgctl check\n  cgctl check --base origin/main -o sarif",
+		Example:     "  cgctl check\n  cgctl check --base origin/main -o sarif --sarif-omit-excepted",
 		Args:        cobra.MaximumNArgs(1),
 		Annotations: map[string]string{formatsKey: "markdown sarif"},
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,6 +55,8 @@ func (a *app) checkCommand() *cobra.Command {
 	f.StringVar(&job.base, "base", "", "branch, tag or commit; its merge base with HEAD must be "+
 		"ingested (default: the repository's current revision)")
 	f.StringVar(&job.policy, "policy", "", "policy file (default: "+policy.DefaultFile+" in PATH)")
+	f.BoolVar(&job.omitExcepted, "sarif-omit-excepted", false, "leave excepted violations out of "+
+		"SARIF; GitHub ignores suppressions and would show them as open alerts")
 	return cmd
 }
 
@@ -140,7 +143,7 @@ func (a *app) printCheck(resp *queryv1.CheckChangeResponse, job checkJob, p *pol
 		}
 		a.flags.output = formatJSON
 		return a.printValue(report.SARIF(resp, report.Policy{File: filepath.ToSlash(file), Rules: p.Rules,
-			Lines: p.Lines}, version))
+			Lines: p.Lines, OmitExcepted: job.omitExcepted}, version))
 	}
 	const shownAffected = 50
 	if n := len(resp.GetAffected()); n > shownAffected && a.flags.output == formatTable &&

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"syscall"
 	"time"
@@ -44,7 +45,7 @@ func (a *app) jobWorkCommand() *cobra.Command {
 	f.Var((*durationFlag)(&w.idle), "idle",
 		"exit after this long without a job (default: never)")
 	f.Var((*mibFlag)(&w.memory), "memory-mib",
-		"soft memory limit, in MiB or with a unit; the worker "+
+		"soft memory limit, in MiB or with a unit; on Linux, the worker "+
 			"exits at about twice this value (default: no limit)")
 	f.Var((*mibFlag)(&w.maxSize), "max-size-mib",
 		"maximum repository size, in MiB or with a unit (default: 16GiB)")
@@ -106,10 +107,21 @@ func limitMemory(limit int64) error {
 		return nil
 	}
 	debug.SetMemoryLimit(limit)
-	most := uint64(2*limit + besideHeap)
+	most := hardMemoryLimit(runtime.GOOS, limit)
+	if most == 0 {
+		return nil
+	}
 	err := syscall.Setrlimit(syscall.RLIMIT_DATA, &syscall.Rlimit{Cur: most, Max: most})
 	if err != nil {
 		return graph.Errorf("", graph.KindInvalid, "cannot set the memory limit: %w", err)
 	}
 	return nil
+}
+
+// hardMemoryLimit returns zero on systems other than Linux: macOS rejects RLIMIT_DATA.
+func hardMemoryLimit(system string, soft int64) uint64 {
+	if system != "linux" {
+		return 0
+	}
+	return uint64(2*soft + besideHeap)
 }

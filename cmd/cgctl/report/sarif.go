@@ -15,6 +15,8 @@ type Policy struct {
 	File  string // relative to the repository's root
 	Rules []*queryv1.PolicyRule
 	Lines map[string]int // of each rule, by id
+	// OmitExcepted drops excepted violations instead of marking them as suppressed.
+	OmitExcepted bool
 }
 
 // SARIF renders a check as a SARIF 2.1.0 log, ready to be marshaled as JSON. A rule that was not
@@ -36,6 +38,9 @@ func SARIF(c *queryv1.CheckChangeResponse, p Policy, version string) any {
 			return results[len(results)-1]
 		}
 		for _, v := range r.GetViolations() {
+			if p.OmitExcepted && v.GetException() != nil {
+				continue
+			}
 			if result, e := add(level, v.GetMessage(), v.GetSite()), v.GetException(); e != nil {
 				result["suppressions"] = []object{{"kind": "external", "status": "accepted",
 					"justification": e.GetReason() + " (until " + e.GetExpires() + ")"}}
