@@ -56,7 +56,7 @@ func (k *Clone) lacksObjects(err error) bool {
 func (k *Clone) incomplete(what string, err error) error {
 	return graph.Errorf(op, graph.KindNotFound, "%s lacks %s, as a partial clone or a damaged "+
 		"repository does: %w", k.src.URL, what, err).
-		WithRemedy("complete it with `git fetch --refetch --no-filter`, or add its remote's URL instead")
+		WithRemedy("fetch it again without a filter, or add its remote's URL instead")
 }
 
 // fetchBlobs gets the files of a commit that a partial clone does not have yet.

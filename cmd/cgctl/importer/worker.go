@@ -178,7 +178,7 @@ func (w *Worker) next(h *held, clone *checkout.Clone, line []string) (int, error
 	if graph.IsKind(err, graph.KindConflict) && clone.Shallow() {
 		return 0, graph.Errorf("", graph.KindConflict, "the source is shallow, and its history does "+
 			"not reach %s, the current revision", render.ShortRevision(stored.GetRevision())).
-			WithRemedy("deepen it with `git fetch --unshallow`, or use `cgctl repo add --replace`")
+			WithRemedy("fetch more of its history, or use `cgctl repo add --replace`")
 	}
 	if err != nil || len(left) == 0 {
 		return 0, err
