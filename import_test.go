@@ -258,6 +258,10 @@ func TestImportFailures(t *testing.T) {
 		{"stale epoch", func(f *fakeCluster) { f.stale = true }, graph.KindStaleEpoch, "shard 1 changed"},
 		{"lease lost", func(f *fakeCluster) { f.renew = lost; f.block = make(chan struct{}) },
 			graph.KindConflict, "lost the lock on repository r"},
+		{"grant revoked", func(f *fakeCluster) {
+			f.renew = api.Status(graph.Errorf("auth", graph.KindForbidden, "needs the writer role"))
+			f.block = make(chan struct{})
+		}, graph.KindForbidden, "needs the writer role"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

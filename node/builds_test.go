@@ -58,6 +58,9 @@ func TestAbandonedBuildsFinish(t *testing.T) {
 		t.Errorf("a lookup read %d vertices", read)
 	}
 	n.wantDuplicate("CREATE (:Item {b: 7})")
+	eventually.True(t, "doctor warns", func() bool {
+		return strings.Contains(n.doctor(), "constraint same was not created")
+	})
 	if text := n.doctor(); strings.Contains(text, "secret") {
 		t.Errorf("doctor shows data: %s", text)
 	}

@@ -123,7 +123,7 @@ func TestLastAdmin(t *testing.T) {
 		return func(warnings []string, err error) {
 			t.Helper()
 			if text := fmt.Sprint(warnings); err != nil || (want == "") != (len(warnings) == 0) ||
-				want != "" && !(strings.Contains(text, want) && strings.Contains(text, "bootstrap-token")) {
+				want != "" && (!strings.Contains(text, want) || !strings.Contains(text, "bootstrap-token")) {
 				t.Errorf("want a warning with %q, got %s, %v", want, text, err)
 			}
 		}

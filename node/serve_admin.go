@@ -115,13 +115,16 @@ func (s *adminServer) ListNodes(ctx context.Context, _ *adminv1.ListNodesRequest
 			PeerAddress: node.PeerAddr, OpsAddress: node.OpsAddr, Version: node.Version,
 			Locality: node.Locality, MetaVoter: slices.Contains(voters, node.ID),
 			MetaLeader: node.ID == leader, Alive: answers[node.ID].err == nil}
+		leads := out.MetaLeader
 		for _, st := range answers[node.ID].resp.GetReplicas() {
 			out.Replicas++
 			if st.GetLeader() {
 				out.Leaders++
+				// The sources of a split or merge stay open for a while.
+				leads = leads || snap.Map().Shard(st.GetShardId()) != nil
 			}
 		}
-		out.Membership = rebalance.Membership(snap, node.ID, out.MetaLeader || out.Leaders > 0)
+		out.Membership = rebalance.Membership(snap, node.ID, leads)
 		out.Simd = answers[node.ID].resp.GetSimd()
 		out.DiskFreeBytes = answers[node.ID].resp.GetDiskFreeBytes()
 		resp.Nodes = append(resp.Nodes, out)

@@ -85,7 +85,8 @@ func (m *Manager) Diagnose(ctx context.Context) (problems []*adminv1.Problem, wa
 	for _, node := range slices.Sorted(maps.Keys(nodes)) {
 		problems = append(problems, stuck(node, nodes[node].GetRunning())...)
 		for _, name := range nodes[node].GetRejected() {
-			if !slices.ContainsFunc(catalog, func(d graph.IndexDef) bool { return d.Name == name }) {
+			recreated := func(d graph.IndexDef) bool { return d.Name == name && !keyOf(&d).drop }
+			if !slices.ContainsFunc(catalog, recreated) {
 				warnings = append(warnings, fmt.Sprintf("constraint %s was not created, because the "+
 					"graph has duplicates; the log of node %s names one", name, node))
 			}
