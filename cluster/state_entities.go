@@ -44,6 +44,10 @@ type Stats struct {
 	// GapFamilies are those that skipped and partial files affect; zero means any. It needs
 	// VersionGapFamilies.
 	GapFamilies graph.LanguageSet `json:"gap_families,omitempty"`
+	// UsesRecorded is set if the revision has the record of uses, and Unrecorded has the families for
+	// which skipped and partial files leave that incomplete. They need VersionUses.
+	UsesRecorded bool              `json:"uses_recorded,omitempty"`
+	Unrecorded   graph.LanguageSet `json:"unrecorded,omitempty"`
 }
 
 // Revision is one ingested state of a repository.

@@ -41,6 +41,8 @@ const (
 	VersionPinOrigin = Version3
 	// VersionKeyHolders extends uniqueness constraints to symbols that an ingest may bring back.
 	VersionKeyHolders = Version3
+	// VersionUses marks the revisions that have the record of uses.
+	VersionUses = Version3
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = Version3

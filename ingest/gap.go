@@ -24,7 +24,8 @@ func hidesCode(file, language, reason string) bool {
 			return true
 		}
 	}
-	return language != "" || lang.Unread(file) || manifestNames[path.Base(file)]
+	return language != "" || lang.Unread(file) || manifestNames[path.Base(file)] ||
+		hidesTemplate(file, reason)
 }
 
 // gapFamilies returns the languages whose callers a skipped or partial file may hide. A manifest or

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/usage"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the transcripts: commit diffs you understand")
@@ -185,6 +186,9 @@ func writeVertex(b *strings.Builder, v *graph.Vertex) {
 func sortedEdges(edges []graph.Edge, keys map[graph.VertexID]string) []string {
 	var out []string
 	for _, e := range graph.MergeEdges(edges) {
+		if usage.IsKey(e.DstKey) { // see TestUses
+			continue
+		}
 		s := fmt.Sprintf("    %s -%s-> %s %s/%s", keys[e.Src], e.Type, e.DstKey, e.Resolution,
 			e.Provenance)
 		if e.DstForeign {

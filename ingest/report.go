@@ -48,6 +48,7 @@ type Report struct {
 	Partial     []string                 // paths of files with errors of syntax, the first maxListed
 	PartialAll  int                      // how many there are
 	GapFamilies graph.LanguageSet        // whose code the skipped and partial files may call
+	Unrecorded  graph.LanguageSet        // the same without templates, which the record of uses has
 	Vertices    int                      // distinct vertices
 	Kinds       map[graph.VertexKind]int // distinct vertices by kind
 	Edges       map[graph.EdgeType]int   // distinct edges per file
@@ -264,11 +265,13 @@ func (l *ledger) count(path string, t *memo.Tally) {
 		if hidesCode(path, t.Lang, t.Reason) {
 			r.SkippedCode++
 			r.GapFamilies |= gapFamilies(path, t.Lang, t.Reason)
+			r.Unrecorded |= unrecordedFamilies(path, t.Lang, t.Reason)
 		}
 		return
 	case graph.StatusPartial:
 		r.PartialAll++
 		r.GapFamilies |= gapFamilies(path, t.Lang, t.Reason)
+		r.Unrecorded |= unrecordedFamilies(path, t.Lang, t.Reason)
 		r.Partial = append(r.Partial, path)
 	}
 	if t.Lang == "" { // a text, with nothing to parse

@@ -66,6 +66,7 @@ type fileState struct {
 	skip      string // why it is skipped; "" if not
 	partial   string // what of it is not understood
 	generated bool
+	recorded  bool // it is a template or configuration, whose contents are there too
 	kept      bool // its contents are there for the next pass
 	lines     uint32
 	hash      [16]byte
@@ -245,8 +246,11 @@ func (r *runner) scanFile(ctx context.Context, p *lang.Parser, i int) error {
 		if f.broken {
 			s.partial = "manifest does not parse"
 		}
-		s.hash = hashOf([]byte(s.skip + "\x00" + strconv.FormatInt(f.Size, 10)))
+		s.hash = sizeHash(s.skip, f.Size)
 		err := r.keepForIndex(i)
+		if err == nil {
+			err = r.keepForUses(i)
+		}
 		r.ledger.step(s.lines)
 		return err
 	}
@@ -292,7 +296,7 @@ func partial(res lang.Result, path string) string {
 	case res.ErrorLine > 0:
 		return fmt.Sprintf("syntax error in line %d", res.ErrorLine)
 	case lang.IsComponent(path):
-		return "calls in the template are not read"
+		return partialTemplate
 	}
 	return ""
 }
@@ -339,7 +343,7 @@ func (r *runner) resolve(ctx context.Context, p *lang.Parser, i int) error {
 		return nil
 	}
 	var data []byte
-	if s.kept {
+	if s.kept || s.recorded {
 		get := r.contents.take
 		if r.keeps(i) {
 			get = r.contents.peek
@@ -362,6 +366,8 @@ func (r *runner) resolve(ctx context.Context, p *lang.Parser, i int) error {
 	var indexText []byte
 	if index != nil && (s.skip != "" || r.project.Files[i].plain()) { // only the index reads it
 		data, indexText = nil, data
+	} else if s.recorded {
+		data = nil
 	}
 	if err := put(ctx, r.sink, facts, data); err != nil {
 		return err
@@ -385,7 +391,7 @@ func (r *runner) parse(ctx context.Context, p *lang.Parser, i int, data []byte) 
 	f, s := &r.project.Files[i], &r.states[i]
 	facts := r.newFacts(i)
 	if s.skip != "" || f.plain() {
-		return facts, nil, nil
+		return r.recordUses(i, facts, data, lang.Notes{}), nil, nil
 	}
 	lf := r.file(i, data)
 	out := lang.NewFacts(facts, lf)
@@ -421,12 +427,12 @@ func (r *runner) parse(ctx context.Context, p *lang.Parser, i int, data []byte) 
 	}
 	if out.Part {
 		if whole := r.said.join(i, facts); whole != nil {
-			return whole, out.Tree(), nil
+			return r.recordUses(i, whole, data, out.Notes), out.Tree(), nil
 		}
 		r.said.forget(i)
 		return r.parse(ctx, p, i, data)
 	}
-	return facts, out.Tree(), nil
+	return r.recordUses(i, facts, data, out.Notes), out.Tree(), nil
 }
 
 // newFacts returns facts that hold the file's own vertex only.

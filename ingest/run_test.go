@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/usage"
 )
 
 // TestSkipped checks that files that cannot be taken in are there and say why.
@@ -244,6 +245,9 @@ func checkTargets(t *testing.T, facts map[string]*graph.OwnerFacts) {
 		exports := map[graph.VertexID]bool{} // these exist only as targets of each other
 		for _, e := range f.Edges {
 			exports[e.Dst] = graph.IsExportKey(e.DstKey)
+			if usage.IsKey(e.DstKey) && !have[e.Src] { // a subject of the record of uses
+				exports[e.Src] = true
+			}
 		}
 		for _, e := range f.Edges {
 			if exports[e.Src] != exports[e.Dst] {

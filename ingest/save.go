@@ -32,7 +32,8 @@ func (t *tracker) memory(ctx context.Context, r *runner) *Memory {
 	m := &Memory{key: t.key, files: t.all()}
 	if r.opts.Live {
 		m.live = &live{run: r, parser: lang.NewParser(r.opts.FileTime), shared: map[uint64]int{},
-			begun: map[int][16]byte{}, totals: memo.Totals{Counts: hidesCode, Families: gapFamilies}}
+			begun: map[int][16]byte{}, totals: memo.Totals{Counts: hidesCode, Families: gapFamilies,
+				Unrecorded: unrecordedFamilies}}
 		m.live.parser.Recent = lang.NewRecent(recentTexts)
 		r.said = &said{}
 		m.live.begin(ctx)

@@ -45,7 +45,9 @@ func (f forQueries) Open(ctx context.Context, o *queryv1.ReadOptions) (*queries.
 		rev := query.Revision{Repo: r.Repo, Name: r.Name,
 			Revision: r.Revision.Revision, Timestamp: r.Commit, Files: r.Stats.Files,
 			Skipped: r.Stats.SkippedFiles, Partial: r.Stats.PartialFiles,
-			Unresolved: r.Stats.Unresolved, GapFamilies: r.Stats.GapFamilies}
+			Unresolved: r.Stats.Unresolved, GapFamilies: r.Stats.GapFamilies,
+			LacksUses:        !r.Stats.UsesRecorded,
+			TemplateFamilies: r.Stats.GapFamilies &^ r.Stats.Unrecorded}
 		if r.Search != nil {
 			rev.Indexed, rev.Models = true, r.Search.Models
 		}

@@ -186,6 +186,10 @@ func (s *ingestServer) Commit(ctx context.Context, req *ingestv1.CommitRequest) 
 	if s.node.meta.state.Snapshot().Version() >= cluster.VersionGapFamilies {
 		cmd.Stats.GapFamilies = graph.LanguageSet(st.GetGapFamilies())
 	}
+	if st.GetUsesRecorded() && s.node.meta.state.Snapshot().Version() >= cluster.VersionUses {
+		cmd.Stats.UsesRecorded = true
+		cmd.Stats.Unrecorded = graph.LanguageSet(st.GetUnrecordedFamilies())
+	}
 	if c := req.GetSearch(); c != nil {
 		if err := s.node.requireSearch(ctx); err != nil {
 			return nil, err

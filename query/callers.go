@@ -101,8 +101,19 @@ func (c *call) overridden(ctx context.Context, v *read.Vertex) ([]*read.Vertex, 
 		if err != nil {
 			return nil, err
 		}
-		level = slices.DeleteFunc(next, func(b *read.Vertex) bool { return slices.Contains(all, b) })
-		all = append(all, level...)
+		if len(all) == 1 {
+			undeclared, err := c.undeclaredBases(ctx, all)
+			if err != nil {
+				return nil, err
+			}
+			next = append(next, undeclared[0]...)
+		}
+		level = nil
+		for _, b := range next {
+			if !slices.Contains(all, b) {
+				all, level = append(all, b), append(level, b)
+			}
+		}
 	}
 	return all[1:], nil
 }

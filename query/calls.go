@@ -64,7 +64,7 @@ func (e *Env) Neighbors(ctx context.Context, ref Ref, types []graph.EdgeType,
 // resolves could be further callers: they are a gap. Calls of the methods that it overrides, and of
 // the names that other repositories import it by, are included.
 func (e *Env) Callers(ctx context.Context, ref Ref) (*Relations, error) {
-	return e.relations(ctx, ref, question{spec: callersSpec, gaps: (*call).unresolvedCallers,
+	return e.relations(ctx, ref, question{spec: callersSpec, gaps: (*call).callerGaps,
 		indirect: true, local: link.Private})
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/codegraphdb/codegraph/query/link"
 	"github.com/codegraphdb/codegraph/query/read"
 	"github.com/codegraphdb/codegraph/query/search"
+	"github.com/codegraphdb/codegraph/query/uses"
 	"github.com/codegraphdb/codegraph/query/value"
 )
 
@@ -157,6 +158,9 @@ type call struct {
 	gaps   []Gap
 	cancel context.CancelFunc // ends the deadline and closes the reader
 	links  *link.Linker       // see linker
+	uses   *uses.Finder       // see finder
+	// readUses is set if the answer has the gaps of the record of uses.
+	readUses bool
 	// constant is set if the answer does not depend on the graph.
 	constant bool
 	// about is the symbol whose relations are asked for, if any.

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/read"
@@ -108,6 +109,9 @@ func (w *impactWalk) run(ctx context.Context, start *read.Vertex, maxDepth int) 
 				return err
 			}
 		}
+		if err := w.undeclared(ctx, affected, depth); err != nil {
+			return err
+		}
 		if err := w.cross(ctx, affected, graph.DependencyEdges, depth); err != nil {
 			return err
 		}
@@ -162,6 +166,20 @@ func (w *impactWalk) step(ctx context.Context, from []*read.Vertex, spec graph.E
 		}
 		return nil
 	})
+}
+
+// undeclared goes from the methods of one level to the bases that no edge leads to.
+func (w *impactWalk) undeclared(ctx context.Context, from []*read.Vertex, depth int) error {
+	bases, err := w.undeclaredBases(ctx, from)
+	for i := 0; err == nil && i < len(from); i++ {
+		for j := 0; err == nil && j < len(bases[i]); j++ {
+			to := bases[i][j]
+			err = w.visit(hop{from: from[i], to: to, depth: depth, edge: graph.HalfEdge{Out: true,
+				Type: graph.Overrides, Other: to.ID, Resolution: graph.Heuristic,
+				Provenance: graph.FromType, Count: 1}}, asDispatch)
+		}
+	}
+	return err
 }
 
 // cross follows the links from other repositories to one level.
@@ -224,13 +242,24 @@ func (w *impactWalk) unresolved(ctx context.Context, start *read.Vertex, out []R
 		defs[i] = v.Props
 	}
 	n, err := w.unresolvedNamed(ctx, vs)
+	var examples []Relation
+	if err == nil && n > 0 {
+		examples, err = w.unresolvedExamples(ctx, defs)
+	}
 	atLeast := ""
 	if more {
 		atLeast = "at least "
 	}
-	w.gap(GapUnresolved, n, false, "%s%d calls named like affected symbols are not resolved",
-		atLeast, n)
+	w.gap(GapUnresolved, n, false, "%s%d calls named like affected symbols are not resolved%s",
+		atLeast, n, exampleSites(examples))
 	if err != nil {
+		return err
+	}
+	all := slices.Clone(w.seeds)
+	for i := range w.hops {
+		all = append(all, w.hops[i].to)
+	}
+	if err := w.impactGaps(ctx, all); err != nil {
 		return err
 	}
 	return w.renamedCallers(ctx, defs...)

@@ -24,6 +24,10 @@ func (c *call) involved(repo string) []Revision {
 // affectedBy reports whether the skipped and partial files of a revision can affect the answer.
 func (c *call) affectedBy(rev *Revision) bool {
 	if v := c.about; v != nil && v.Lang != "protobuf" && rev.GapFamilies != 0 {
+		if c.readUses && !rev.LacksUses && rev.TemplateFamilies&graph.FamilyOf(v.Lang) != 0 &&
+			v.Lang != "" {
+			return false
+		}
 		return rev.GapFamilies&graph.FamilyOf(v.Lang) != 0
 	}
 	return !c.constant

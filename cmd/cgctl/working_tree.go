@@ -116,10 +116,15 @@ func (a *app) changedFiles(ctx context.Context, c *codegraph.Client, project *in
 	if err != nil {
 		return nil, err
 	}
-	// The hash of a file that is not code covers only its size.
+	// The hash of a file that ingest does not read covers only its size.
 	edited := map[string]bool{}
 	for _, path := range project.ChangedSince(ctx, base.GetRevision()) {
 		edited[path] = true
+	}
+	bySize := map[string]bool{}
+	for i := range project.Files {
+		f := &project.Files[i]
+		bySize[f.Path] = f.HashedBySize(hashes[f.Path])
 	}
 	state := a.importer(c).OpenState(statePath(a.env), project.Root)
 	defer func() { _ = state.Close() }()
@@ -132,7 +137,7 @@ func (a *app) changedFiles(ctx context.Context, c *codegraph.Client, project *in
 		},
 		Only: func(path string, contents [16]byte) bool {
 			stored, known := hashes[path]
-			return !known || stored != contents || edited[path]
+			return !known || stored != contents && !bySize[path] || edited[path]
 		}}, sink)
 	for _, f := range project.Files {
 		delete(hashes, f.Path)

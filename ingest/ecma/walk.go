@@ -38,10 +38,17 @@ func (r *resolver) walk(i int) {
 		lang.KPrivatePropertyIdentifier, lang.KThis, lang.KSuper, lang.KString, lang.KNumber,
 		lang.KJsxClosingElement, lang.KImportStatement, lang.KNone:
 	case lang.KIdentifier, lang.KShorthandPropertyIdentifier:
-		r.use(r.eval(i), i)
+		v := r.eval(i)
+		r.use(v, i)
+		r.noteModule(v, i)
 	case lang.KMemberExpression:
 		r.walk(t.Child(i, lang.FObject))
-		r.use(r.eval(i), t.Child(i, lang.FProperty))
+		v := r.eval(i)
+		r.use(v, t.Child(i, lang.FProperty))
+		r.noteMember(v, t.Child(i, lang.FProperty))
+	case lang.KSubscriptExpression:
+		r.children(i)
+		r.noteInstance(t.Child(i, lang.FObject))
 	case lang.KCallExpression:
 		r.call(i)
 	case lang.KNewExpression:
@@ -144,6 +151,7 @@ func (r *resolver) call(i int) {
 	if args != 0 {
 		r.children(args)
 		r.wrapped(fn, t.First(args))
+		r.noteArguments(fn, args)
 	}
 }
 
@@ -165,7 +173,7 @@ func (r *resolver) callee(fn int) {
 		r.walk(t.Child(x, lang.FObject))
 		r.report(r.eval(x), t.Child(x, lang.FProperty))
 	case lang.KSubscriptExpression:
-		r.children(x)
+		r.walk(x)
 		r.report(r.eval(x), t.Child(x, lang.FIndex))
 	case lang.KCallExpression:
 		r.walk(x)
@@ -405,7 +413,9 @@ func (r *resolver) taken(i int) {
 	switch t.Kind(i) {
 	case lang.KShorthandPropertyIdentifierPattern:
 		r.c.NewQuestion()
-		r.use(r.c.Bound(r.at(i)), i)
+		v := r.c.Bound(r.at(i))
+		r.use(v, i)
+		r.noteMember(v, i)
 	case lang.KObjectAssignmentPattern:
 		r.taken(t.Child(i, lang.FLeft))
 		r.walk(t.Child(i, lang.FRight))
@@ -414,7 +424,9 @@ func (r *resolver) taken(i int) {
 		v := t.Child(i, lang.FValue)
 		if t.Kind(v) == lang.KIdentifier {
 			r.c.NewQuestion()
-			r.use(r.c.Bound(r.at(v)), t.Child(i, lang.FKey))
+			bound := r.c.Bound(r.at(v))
+			r.use(bound, t.Child(i, lang.FKey))
+			r.noteMember(bound, t.Child(i, lang.FKey))
 		}
 		r.pattern(v)
 	}

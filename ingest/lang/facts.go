@@ -34,6 +34,7 @@ type Facts struct {
 
 	// Trace, if not nil, gets everything that is said of a place, with its offset.
 	Trace *Trace
+	Notes Notes
 }
 
 type edgeKey struct {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/lang"
+	"github.com/codegraphdb/codegraph/graph/usage"
 )
 
 // File is what is remembered of a file or directory.
@@ -55,7 +56,9 @@ func TallyOf(f *graph.OwnerFacts, generated bool) Tally {
 	}
 	var counts [256]int
 	for i := range f.Edges {
-		counts[f.Edges[i].Type]++
+		if !usage.IsKey(f.Edges[i].DstKey) {
+			counts[f.Edges[i].Type]++
+		}
 	}
 	for typ, n := range counts {
 		if n > 0 {

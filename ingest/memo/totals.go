@@ -10,17 +10,25 @@ type Totals struct {
 	Counts func(path, language, reason string) bool
 	// Families tells which languages a skipped or partial file affects; it may be nil.
 	Families func(path, language, reason string) graph.LanguageSet
+	// Unrecorded is the same for the record of uses; it is set together with Families.
+	Unrecorded func(path, language, reason string) graph.LanguageSet
 
-	gaps     map[graph.LanguageSet]int // files that affect each set
-	vertices map[graph.VertexID]int    // files that describe each
+	unrecorded map[graph.LanguageSet]int
+	gaps       map[graph.LanguageSet]int // files that affect each set
+	vertices   map[graph.VertexID]int    // files that describe each
 }
 
 // Vertices returns how many distinct vertices there are.
 func (t *Totals) Vertices() int { return len(t.vertices) }
 
 // GapFamilies returns the languages that the skipped and partial files affect.
-func (t *Totals) GapFamilies() (all graph.LanguageSet) {
-	for set, files := range t.gaps {
+func (t *Totals) GapFamilies() graph.LanguageSet { return union(t.gaps) }
+
+// UnrecordedFamilies returns the languages whose record of uses those files leave incomplete.
+func (t *Totals) UnrecordedFamilies() graph.LanguageSet { return union(t.unrecorded) }
+
+func union(gaps map[graph.LanguageSet]int) (all graph.LanguageSet) {
+	for set, files := range gaps {
 		if files > 0 {
 			all |= set
 		}
@@ -31,6 +39,7 @@ func (t *Totals) GapFamilies() (all graph.LanguageSet) {
 func (t *Totals) countGap(f *File, sign int) {
 	if t.Families != nil {
 		t.gaps[t.Families(f.Path, f.Tally.Lang, f.Tally.Reason)] += sign
+		t.unrecorded[t.Unrecorded(f.Path, f.Tally.Lang, f.Tally.Reason)] += sign
 	}
 }
 
@@ -38,6 +47,7 @@ func (t *Totals) countGap(f *File, sign int) {
 func (t *Totals) Count(f *File, sign int) {
 	if t.vertices == nil {
 		t.vertices, t.gaps = map[graph.VertexID]int{}, map[graph.LanguageSet]int{}
+		t.unrecorded = map[graph.LanguageSet]int{}
 	}
 	y := &f.Tally
 	for _, v := range y.Vertices {

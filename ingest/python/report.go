@@ -15,6 +15,7 @@ const (
 	called
 	typed
 	derived // as a base class
+	given   // as an argument of a call: e is an opKeyword whose args hold the callee
 )
 
 // event is a use. It is told when the file was walked through: a loop's end says what stands at its
@@ -42,10 +43,15 @@ type reporter struct {
 func (r *reporter) flush() {
 	for _, x := range r.events {
 		r.from = x.from
+		if x.how == given {
+			r.noteArgument(x)
+			continue
+		}
 		b := r.v.bind(x.e)
 		switch x.how {
 		case used:
 			r.use(b, x.at)
+			r.noteUse(x, b)
 		case called:
 			if b.ref != rNone || !r.dispatch(x.e, x.at) {
 				r.call(b, x.at)

@@ -263,6 +263,7 @@ func (w *walker) call(i int) *expr {
 	default:
 		e.args = w.arguments(args)
 	}
+	w.seeArguments(e, args)
 	for _, a := range e.args {
 		if fn := a.lambda(); fn != nil {
 			for _, p := range fn.params {

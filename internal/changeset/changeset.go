@@ -1,6 +1,9 @@
 package changeset
 
-import "github.com/codegraphdb/codegraph/graph"
+import (
+	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/usage"
+)
 
 // Facts are the vertices of one file and the edges that it contributes.
 type Facts struct {
@@ -25,7 +28,8 @@ func Encode(f *graph.OwnerFacts) (b []byte) {
 	}
 	named := map[graph.VertexID]bool{}
 	for edges := graph.MergeEdges(f.Edges); len(edges) > 0; {
-		if graph.IsExportKey(edges[0].DstKey) { // checks do not follow re-exports
+		// Checks do not follow re-exports.
+		if key := edges[0].DstKey; graph.IsExportKey(key) && !usage.IsKey(key) {
 			edges = edges[1:]
 			continue
 		}

@@ -32,7 +32,8 @@ const layers = `
 0 |                                       < graph/wire
 0 | graph/camel graph/wire                < graph
 0 | graph                                 < graph/moment
-0 | graph                                 < internal/changeset
+0 | graph                                 < graph/usage
+0 | graph graph/usage                     < internal/changeset
 0 | graph graph/wire                      < graph/statistics
 0 |                                       < vector/kernel
 0 | vector/kernel                         < vector
@@ -64,9 +65,10 @@ const layers = `
     < query/exec
 2 | graph graph/camel graph/moment graph/statistics query/ast query/parse query/check query/value
     query/draft query/plan query/read query/fragment query/exec graph/document vector
-    internal/shardsearch query/search query/analysis query/link < query
+    internal/shardsearch query/search query/analysis query/link query/uses graph/usage < query
 2 | graph graph/document internal/changeset internal/shardsearch query/read query/search
-    graph/camel query/link < query/analysis
+    graph/camel query/link query/uses graph/usage < query/analysis
+2 | graph graph/usage query/read       < query/uses
 2 | graph query/read                      < query/link
 2 | graph query/value                     < query/querytest/tck
 2 |                                       < query/querytest/random
@@ -99,11 +101,12 @@ const layers = `
     ingest/tables/outline < ingest/tables
 2 | graph internal/roots internal/safetext < ingest/checkout
 2 | graph ingest/lang                     < ingest/scip
-2 | graph ingest/lang                     < ingest/memo
+2 | graph ingest/lang graph/usage      < ingest/memo
+2 | graph ingest/lang graph/usage      < ingest/uses
 2 | graph ingest/lang                     < ingest/routes
 2 | graph graph/camel ingest/lang         < ingest/tested
 2 | graph ingest/lang ingest/golang ingest/python ingest/ecma ingest/java ingest/cpp
-    ingest/tables ingest/scip ingest/memo ingest/routes ingest/tested < ingest
+    ingest/tables ingest/scip ingest/memo ingest/routes ingest/tested ingest/uses < ingest
 2 | graph                                 < backup/store
 2 | graph backup/store internal/rowblock  < backup
 2 | api/...                               < api/...
@@ -197,7 +200,7 @@ const layers = `
     cmd/cgctl/saves < cmd/cgctl/importer
 5 | graph api/... internal/shardsearch    < cmd/cgctl/policy
 5 | api/... internal/safetext             < cmd/cgctl/report
-5 | graph api/...                         < cmd/cgctl/patch
+5 | graph api/... ingest ingest/lang      < cmd/cgctl/patch
 5 | codegraph graph api/... internal/localcluster < cmd/cgctl/rollout
 5 | codegraph ingest ingest/checkout graph graph/moment api api/... internal/localcluster
     cmd/cgctl/shell cmd/cgctl/importer internal/units internal/buildinfo graph/document backup
@@ -224,7 +227,8 @@ const layers = `
 const testLayers = `
 1 | txn shard/topology                    < shard
 2 | ingest/golang                         < ingest/scip
-2 | query query/querytest/memory          < ingest
+2 | query query/querytest/memory query/analysis query/search graph/document graph/usage
+    internal/changeset internal/shardsearch < ingest
 2 | query/querytest/memory                < query/link
 2 | query/querytest/memory                < query
 2 | query/querytest/random                < query/querytest/reference

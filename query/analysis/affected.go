@@ -4,6 +4,7 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/coldsort"
@@ -23,6 +24,7 @@ type impact struct {
 	*Graph
 	seen     []uint8 // by node: the set of ways in which it was reached
 	queue    []reached
+	done     int               // how much of the queue has been searched
 	abstract map[string][]node // interface methods by name
 	dirs     map[string][]*file
 	symbols  []reached
@@ -104,10 +106,10 @@ func (m *impact) seedData(p string) {
 }
 
 func (m *impact) run() {
-	for i := 0; i < len(m.queue); i++ {
-		switch r := m.queue[i]; r.way {
+	for ; m.done < len(m.queue); m.done++ {
+		switch r := m.queue[m.done]; r.way {
 		case wayTest:
-			m.tests = append(m.tests, r)
+			m.selectTest(r)
 		case wayLoaded:
 			m.loaded(r)
 		default:
@@ -173,6 +175,10 @@ func (m *impact) indirect(r reached, v *graph.Vertex) {
 	}
 	last := reached{node: r.cause, depth: r.depth - 1}
 	switch {
+	case isTestSetup(f.path):
+		if strings.HasPrefix(v.Name, "pytest_") {
+			m.selectBelow(f.dir, "runs", r)
+		}
 	case isTest(v):
 		m.reach(n, wayTest, r.verb, last)
 	case rules.loading.runsOnLoad(v), r.depth == 0 && m.initializes(n):
@@ -210,7 +216,9 @@ func (m *impact) loaded(r reached) {
 	}
 	last := reached{node: r.cause, depth: r.depth - 1}
 	if !packageTests {
-		if f.test {
+		if isTestSetup(f.path) {
+			m.selectBelow(f.dir, "loads", r)
+		} else if f.test {
 			m.reach(f.node, wayTest, r.verb, last)
 		}
 		return
@@ -260,7 +268,9 @@ func (m *impact) linked(old *Graph) func(node) bool {
 // from old.
 func (m *impact) results(ctx context.Context, old *Graph) (symbols, tests []Affected, err error) {
 	linked := m.linked(old)
-	m.run()
+	if err := m.search(ctx, old); err != nil {
+		return nil, nil, err
+	}
 	// Calls through an interface are listed wherever they are, but a test must link the change.
 	m.tests = slices.DeleteFunc(m.tests, func(r reached) bool { return !linked(r.node) })
 	m.symbols = slices.DeleteFunc(m.symbols, func(r reached) bool {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	record "github.com/codegraphdb/codegraph/query/uses"
 )
 
 // BreakingChange is a change that users of a symbol may not survive.
@@ -49,7 +50,11 @@ func (c *comparison) breaking(ctx context.Context, local bool) (out []BreakingCh
 			if err != nil {
 				return nil, err
 			}
-			b.Users = distinctUsages(append(b.Users, users...))
+			named, err := c.stillNamed(ctx, concerned)
+			if err != nil {
+				return nil, err
+			}
+			b.Users = distinctUsages(slices.Concat(b.Users, users, named))
 		}
 		// An unexported type can be renamed, although its members are part of the API.
 		if public && (v.Has(graph.FlagExported) || c.head.vertex[n] != nil) || len(b.Users) > 0 {
@@ -244,6 +249,24 @@ func (c *comparison) localUsers(ctx context.Context, nodes []node, why incompati
 		}
 	}
 	return out, nil
+}
+
+// stillNamed returns the strings, templates and configuration that name a removed symbol.
+func (c *comparison) stillNamed(ctx context.Context, nodes []node) (out []Usage, err error) {
+	removed := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool {
+		v := c.base.vertex[n] // a place may as well mean a namesake that stays
+		return c.head.vertex[n] != nil || v.Kind == graph.Field || c.head.hasName(v.Name)
+	})
+	found, err := c.head.placesOf(ctx, c.base.definitions(removed), record.KeepNames)
+	for i, places := range found {
+		for _, p := range places {
+			if holder := c.head.holderOfPlace(p); holder != none && p.ByName() {
+				out = append(out, Usage{c.head.symbol(holder), p.Place, false,
+					c.base.shortName(removed[i]) + ": " + p.Why()})
+			}
+		}
+	}
+	return out, err
 }
 
 func (g *Graph) lacksMembers(implementation, iface node) bool {

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/graph/usage"
+	record "github.com/codegraphdb/codegraph/query/uses"
 )
 
 // DeadCodeRequest asks for unreachable definitions.
@@ -64,6 +66,9 @@ func (s *Session) DeadCode(ctx context.Context, req DeadCodeRequest) ([]DeadSymb
 		}
 	}
 	if err := d.readSources(ctx, candidates); err != nil {
+		return nil, err
+	}
+	if err := d.readRecord(ctx, candidates); err != nil {
 		return nil, err
 	}
 	d.spread(possiblyLive)
@@ -206,6 +211,31 @@ func (d *deadCode) readSources(ctx context.Context, candidates []node) error {
 		}
 	}
 	return nil
+}
+
+// readRecord doubts the candidates that a recorded place may reach, unless that place is dead too.
+func (d *deadCode) readRecord(ctx context.Context, candidates []node) error {
+	open := slices.DeleteFunc(slices.Clone(candidates), func(n node) bool {
+		return d.level[n] != dead || d.vertex[n].Kind == graph.Field
+	})
+	found, err := d.placesOf(ctx, d.definitions(open), record.KeepAll)
+	for i, places := range found {
+		n := open[i]
+		if d.rev.LacksUses {
+			d.suspect(n, "no known use, but this revision has no record of uses other than calls")
+		}
+		for _, p := range places {
+			switch holder := d.holderOfPlace(p); {
+			case holder == none || holder == n && (p.ByName() || p.Way == usage.Hook):
+			case holder != n && d.level[holder] != live:
+				d.mentions[holder] = append(d.mentions[holder], n)
+			case p.ByName() && d.postpone(n), p.Weak && d.postpone(n):
+			default:
+				d.suspect(n, fmt.Sprintf("no known use, but see %s:%d: %s", p.Path, p.Line, p.Why()))
+			}
+		}
+	}
+	return err
 }
 
 func (g *Graph) visible(n node, f *file, unread bool) bool {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/query/read"
+	record "github.com/codegraphdb/codegraph/query/uses"
 )
 
 // node is a position in a table.
@@ -92,6 +93,10 @@ type Graph struct {
 	files    map[string]*file
 	fileList []*file
 	lastText struct{ path, text string }
+
+	names          map[string]bool                     // see hasName
+	uses           *record.Finder                      // see usesFinder
+	changedEntries map[graph.VertexID][]graph.HalfEdge // the record of the files in sources
 }
 
 // Approximate sizes in bytes, with the indexes that refer to them.

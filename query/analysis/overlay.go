@@ -54,6 +54,7 @@ func (g *Graph) apply(files []ChangedFile) (*comparison, error) {
 		if err != nil {
 			return nil, err
 		}
+		head.replaceRecord(facts)
 		if head.sources[f.Path] = f.Source; !o.add(f.Path, facts) {
 			return nil, invalid("the facts of %s belong to another file or repository", f.Path)
 		}

@@ -77,6 +77,8 @@ type planner struct {
 	abroad  [][]Site // by repository, dependencies first
 	// thirdParty is set if the symbol's file imports a Go module other than its own.
 	thirdParty bool
+	// structural pairs the members that may have to match because one's type fits the other's.
+	structural map[node][]node
 }
 
 // Plan plans a refactoring of a symbol. To is the new name, place or signature.
@@ -105,6 +107,9 @@ func (s *Session) Plan(ctx context.Context, symbol *Symbol, kind Refactoring, to
 		return nil, err
 	}
 	if err := p.findSites(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.readRecord(ctx); err != nil {
 		return nil, err
 	}
 	switch kind {
@@ -157,8 +162,12 @@ func (p *planner) findSubject(ctx context.Context) error {
 			s.nodes = append(s.nodes, n)
 		}
 	}
+	inherited, err := p.inheritedTies(ctx)
+	if err != nil {
+		return err
+	}
 	for i := 0; i < len(s.nodes) && p.kind != Move; i++ {
-		for _, n := range p.sharingName(s.nodes[i]) {
+		for _, n := range append(p.sharingName(s.nodes[i]), inherited[s.nodes[i]]...) {
 			if p.kind != Delete || v.Has(graph.FlagAbstract) || p.vertex[n] == nil {
 				add(n)
 			}

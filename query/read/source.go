@@ -103,6 +103,10 @@ type Revision struct {
 	Unresolved uint64 // calls whose target is not known
 	// GapFamilies are those whose code the skipped and partial files may call; zero means any.
 	GapFamilies graph.LanguageSet
+	// LacksUses is set if the revision has no record of uses. Otherwise TemplateFamilies are those of
+	// GapFamilies that only templates affect, which the record covers.
+	LacksUses        bool
+	TemplateFamilies graph.LanguageSet
 
 	Indexed bool     // every file has a search document
 	Models  []string // and vectors of these models

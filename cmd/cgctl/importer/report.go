@@ -31,5 +31,6 @@ func ingestStats(r *ingest.Report) *ingestv1.Stats {
 	return &ingestv1.Stats{Files: uint64(r.Files), PartialFiles: uint64(r.PartialAll),
 		Lines: uint64(r.StoredLines), Vertices: uint64(r.Vertices), Edges: uint64(r.EdgeCount()),
 		Unresolved: uint64(r.Unresolved), SkippedFiles: uint64(r.SkippedCode),
-		GapFamilies: uint32(r.GapFamilies)}
+		GapFamilies: uint32(r.GapFamilies), UsesRecorded: true,
+		UnrecordedFamilies: uint32(r.Unrecorded)}
 }

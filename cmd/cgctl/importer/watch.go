@@ -190,5 +190,6 @@ func totalStats(m *ingest.Memory) *ingestv1.Stats {
 	return &ingestv1.Stats{Files: uint64(t.Files), SkippedFiles: uint64(t.Skipped),
 		PartialFiles: uint64(t.Partial), Lines: uint64(t.Lines), Vertices: uint64(t.Vertices()),
 		Edges: uint64(t.Edges), Unresolved: uint64(t.Unresolved),
-		GapFamilies: uint32(t.GapFamilies())}
+		GapFamilies: uint32(t.GapFamilies()), UsesRecorded: true,
+		UnrecordedFamilies: uint32(t.UnrecordedFamilies())}
 }

@@ -45,6 +45,14 @@ type Type struct {
 	done  bool   // KindLazy: inner is the answer
 }
 
+// Module returns the module whose exports the type stands for, or nil.
+func (t *Type) Module() *tables.Module {
+	if t == nil || t.Kind != KindModule {
+		return nil
+	}
+	return t.mod
+}
+
 // thisKey is the key of this.
 var thisKey tables.ParamKey
 

@@ -1304,9 +1304,14 @@ type Stats struct {
 	Unresolved   uint64                 `protobuf:"varint,7,opt,name=unresolved,proto3" json:"unresolved,omitempty"`
 	// The language families whose code the skipped and partial files may call, as a
 	// graph.LanguageSet. Zero means any.
-	GapFamilies   uint32 `protobuf:"varint,8,opt,name=gap_families,json=gapFamilies,proto3" json:"gap_families,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	GapFamilies uint32 `protobuf:"varint,8,opt,name=gap_families,json=gapFamilies,proto3" json:"gap_families,omitempty"`
+	// Every file has its record of the uses that were not resolved, as cgctl writes it. Without
+	// that, results that depend on all uses of a symbol have a gap. Ignored below cluster version 3.
+	UsesRecorded bool `protobuf:"varint,9,opt,name=uses_recorded,json=usesRecorded,proto3" json:"uses_recorded,omitempty"`
+	// With uses_recorded: gap_families without the templates that the record covers. Zero means none.
+	UnrecordedFamilies uint32 `protobuf:"varint,10,opt,name=unrecorded_families,json=unrecordedFamilies,proto3" json:"unrecorded_families,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Stats) Reset() {
@@ -1391,6 +1396,20 @@ func (x *Stats) GetUnresolved() uint64 {
 func (x *Stats) GetGapFamilies() uint32 {
 	if x != nil {
 		return x.GapFamilies
+	}
+	return 0
+}
+
+func (x *Stats) GetUsesRecorded() bool {
+	if x != nil {
+		return x.UsesRecorded
+	}
+	return false
+}
+
+func (x *Stats) GetUnrecordedFamilies() uint32 {
+	if x != nil {
+		return x.UnrecordedFamilies
 	}
 	return 0
 }
@@ -1826,7 +1845,7 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\tlog_index\x18\x01 \x01(\x04R\blogIndex\">\n" +
 	"\x04Seal\x12\x19\n" +
 	"\bshard_id\x18\x01 \x01(\x04R\ashardId\x12\x1b\n" +
-	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\"\xf2\x01\n" +
+	"\tlog_index\x18\x02 \x01(\x04R\blogIndex\"\xc8\x02\n" +
 	"\x05Stats\x12\x14\n" +
 	"\x05files\x18\x01 \x01(\x04R\x05files\x12#\n" +
 	"\rskipped_files\x18\x02 \x01(\x04R\fskippedFiles\x12#\n" +
@@ -1837,7 +1856,10 @@ const file_codegraph_ingest_v1_ingest_proto_rawDesc = "" +
 	"\n" +
 	"unresolved\x18\a \x01(\x04R\n" +
 	"unresolved\x12!\n" +
-	"\fgap_families\x18\b \x01(\rR\vgapFamilies\"\x81\x02\n" +
+	"\fgap_families\x18\b \x01(\rR\vgapFamilies\x12#\n" +
+	"\ruses_recorded\x18\t \x01(\bR\fusesRecorded\x12/\n" +
+	"\x13unrecorded_families\x18\n" +
+	" \x01(\rR\x12unrecordedFamilies\"\x81\x02\n" +
 	"\rCommitRequest\x12\x1b\n" +
 	"\timport_id\x18\x01 \x01(\x04R\bimportId\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\rR\aattempt\x12/\n" +
