@@ -38,7 +38,8 @@ type Project struct {
 	origin       string              // see originID; "" without a remote
 	dependencies map[string][]string // by package manager
 	importRoots  []lang.ImportRoot
-	vendorDirs   map[string]bool // results of thirdParty
+	replaced     map[string][]byte // see Replace
+	vendorDirs   map[string]bool   // results of thirdParty
 }
 
 // Package is a package that a manifest of the tree declares and that others can import.

@@ -39,6 +39,9 @@ func (p *Project) open(rel string) (f *os.File, size int64, skip string) {
 
 // readBytes returns the contents of a file of the tree, or why there are none.
 func (p *Project) readBytes(rel string) (data []byte, skip string) {
+	if text, ok := p.replaced[rel]; ok {
+		return slices.Clone(text), ""
+	}
 	f, size, skip := p.open(rel)
 	if skip != "" {
 		return nil, skip

@@ -40,6 +40,9 @@ func (c *call) indirectCallers(ctx context.Context, v *read.Vertex, hops []hop) 
 	if err == nil {
 		linked, err = c.ambiguousCalls(ctx, v, linked)
 	}
+	if err == nil {
+		linked, err = c.implicitCalls(ctx, append([]*read.Vertex{v}, bases...), linked)
+	}
 	for i := 0; i < len(linked) && err == nil; i++ {
 		err = add(linked[i])
 	}
@@ -142,7 +145,7 @@ func (c *call) unresolvedCallers(ctx context.Context, v *read.Vertex) error {
 	var first []Relation
 	if err == nil {
 		hops = slices.DeleteFunc(hops, func(h hop) bool {
-			if link.MayCall(h.to.Props, v.Props) {
+			if link.MayCall(h.to.Props, v.Props) && !callsAnyMethod(&h, v.Props) {
 				return false
 			}
 			n -= uint64(max(h.edge.Count, 1))

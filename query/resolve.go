@@ -141,6 +141,9 @@ func (c *call) byName(ctx context.Context, text string, repo graph.RepoID) ([]*r
 		err := c.r.Scan(ctx, spec, func(batch []*read.Vertex) error {
 			for _, v := range batch {
 				full := read.QualifiedName(v.Props)
+				if !strings.Contains(text, "<get>") { // a getter stands for its property
+					full = strings.Replace(full, ".<get>", ".", 1)
+				}
 				switch {
 				case seen[v]:
 				case full == text || v.Props.Path == text || dottedName(full) == text:

@@ -90,23 +90,17 @@ func (c *call) unrecordedValues(ctx context.Context, vs []*read.Vertex) (out []s
 	if err != nil {
 		return nil, err
 	}
-	spec := graph.ExpandSpec{In: true, Types: graph.NewEdgeSet(graph.CallReference)}
-	err = c.r.Expand(ctx, vs, spec, func(i int, edges []graph.HalfEdge) error {
-		for _, e := range edges {
-			hops = append(hops, hop{from: vs[i], to: c.r.Vertex(e.Other), edge: e, depth: 1})
-		}
-		return c.r.Charge(int64(len(edges)) * hopBytes)
-	})
+	stored, err := c.incoming(ctx, vs, graph.CallReference)
 	if err != nil {
 		return nil, err
 	}
-	found, err := c.relate(ctx, hops)
+	found, err := c.relate(ctx, append(hops, slices.DeleteFunc(stored, func(h hop) bool {
+		return h.to.Props.Repo == vs[0].Props.Repo && h.edge.Provenance != graph.FromSCIP
+	})...))
 	for _, r := range found {
-		if r.Symbol.Repo != vs[0].Props.Repo || r.Edge.Provenance == graph.FromSCIP {
-			for _, site := range r.Edge.Sites {
-				out = append(out, r.Symbol.RepoName+": "+
-					describePlace(uses.Place{Place: site, Way: usage.Value}))
-			}
+		for _, site := range r.Edge.Sites {
+			out = append(out, r.Symbol.RepoName+": "+
+				describePlace(uses.Place{Place: site, Way: usage.Value}))
 		}
 	}
 	return out, err

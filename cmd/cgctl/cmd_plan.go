@@ -75,7 +75,7 @@ func (a *app) plan(ctx context.Context, c *codegraph.Client, req *queryv1.PlanRe
 	}
 	a.subject(resp.GetSymbol())
 	if flags.on {
-		err = a.printPatch(ctx, resp, flags)
+		err = a.printPatch(ctx, c, resp, flags)
 	} else {
 		err = a.printPlan(resp)
 	}
@@ -131,8 +131,8 @@ func uncertainSite(s *queryv1.PlanSite) string {
 	return s.GetRepo() + ": " + report.Location(s.GetSite()) + "  " + s.GetEvidence()
 }
 
-func (a *app) printPatch(ctx context.Context, plan *queryv1.PlanRefactoringResponse,
-	flags patchFlags) error {
+func (a *app) printPatch(ctx context.Context, c *codegraph.Client,
+	plan *queryv1.PlanRefactoringResponse, flags patchFlags) error {
 	switch {
 	case len(plan.GetBlockers()) > 0:
 		return refusal("no patch: %s", strings.Join(plan.GetBlockers(), "; "))
@@ -171,15 +171,20 @@ func (a *app) printPatch(ctx context.Context, plan *queryv1.PlanRefactoringRespo
 		return err
 	}
 	defer func() { _ = root.Close() }()
-	diff, err := patch.Rename(plan, repo, root.FS(),
+	p, err := patch.Rename(plan, repo, root.FS(),
 		sourceFiles(project, plan.GetSymbol().GetLanguage()))
 	if err != nil {
+		return err
+	}
+	state := a.importer(c).OpenState(statePath(a.env), project.Root)
+	defer func() { _ = state.Close() }()
+	if err := p.Prove(ctx, project, state.Trees()); err != nil {
 		return err
 	}
 	if others := slices.DeleteFunc(repos, func(r string) bool { return r == repo }); len(others) > 0 {
 		a.note("this patch is for %s; also to change: %s", repo, strings.Join(others, ", "))
 	}
-	_, err = a.out.Write(diff)
+	_, err = a.out.Write(p.Diff)
 	return err
 }
 

@@ -195,6 +195,9 @@ func (r *resolver) method(x int, k *tables.Class, doc string) {
 		r.function(x)
 		return
 	}
+	if k.Kind == graph.Class && r.overload(x, m.Func, &doc) {
+		return
+	}
 	kind, shown := graph.Method, m.Name
 	if m.Name == tables.ConstructorName {
 		kind, shown = graph.Constructor, "constructor"

@@ -1,6 +1,8 @@
 package ecma
 
 import (
+	"slices"
+
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/ingest/ecma/infer"
 	"github.com/codegraphdb/codegraph/ingest/ecma/tables"
@@ -77,6 +79,18 @@ func (r *resolver) wrapped(fn, arg int) {
 		}
 		if d := r.a.Required(r.m, tables.RequireOf(t, body), "default").Decl; d != nil {
 			r.out.Edge(r.from, graph.Calls, d.Value, lang.ByDynamic, name)
+		}
+	}
+}
+
+// severalCall reports a call of a member of a union as a call of each of its methods.
+func (r *resolver) severalCall(v infer.Value, at int) {
+	if len(v.Several) == 0 {
+		r.out.Unresolved(r.from, v.Label, lang.NoEvidence, at)
+	}
+	for i, method := range v.Several {
+		if slices.Index(v.Several, method) == i {
+			r.out.Edge(r.from, graph.Calls, method, lang.ByAlternative, at)
 		}
 	}
 }

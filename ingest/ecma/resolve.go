@@ -80,7 +80,9 @@ func (r *resolver) topLevel(c, span int, parent *lang.Symbol, doc string) {
 		}
 	case lang.KFunctionDeclaration, lang.KGeneratorFunctionDeclaration, lang.KFunctionSignature:
 		if d := r.decl(t.Child(c, lang.FName)); d != nil && d.Func != nil {
-			r.functionVertex(c, span, d, parent, doc)
+			if !r.overload(c, d.Func, &doc) {
+				r.functionVertex(c, span, d, parent, doc)
+			}
 			return
 		}
 		r.walk(c)

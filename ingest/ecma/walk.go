@@ -20,6 +20,7 @@ type resolver struct {
 	types      graph.EdgeType  // what the use of a type is here
 	exports    map[string]bool // names of the file that it exports, once asked for
 	complexity uint32
+	docs       map[*tables.Function]string // of the first overload signatures
 }
 
 func (r *resolver) at(i int) tables.Place { return r.src.At(i) }
@@ -91,7 +92,9 @@ func (r *resolver) walk(i int) {
 		r.walk(t.Child(i, lang.FBody))
 	default:
 		if tables.IsCallable(k) || tables.IsSignature(k) {
-			r.function(i)
+			if !r.returnedFunction(i) {
+				r.function(i)
+			}
 			return
 		}
 		r.count(i, k)
@@ -226,7 +229,7 @@ func (r *resolver) report(v infer.Value, at int) {
 	case infer.RefLocal:
 		r.localCall(v, at)
 	case infer.RefModule, infer.RefSeveral:
-		r.out.Unresolved(r.from, v.Label, lang.NoEvidence, at)
+		r.severalCall(v, at)
 	case infer.RefNone:
 		if v.Type == nil && v.Label != "" {
 			r.out.Unresolved(r.from, v.Label, lang.NoEvidence, at)
@@ -238,11 +241,15 @@ func (r *resolver) report(v infer.Value, at int) {
 // known which.
 func (r *resolver) reportValue(v infer.Value, at int) bool {
 	t := r.c.Force(v.Type)
-	if t == nil || t.Kind != infer.KindFunc || t.Func.Symbol == nil {
+	if t == nil || t.Kind != infer.KindFunc {
 		return false
 	}
-	r.out.Edge(r.from, graph.Calls, t.Func.Symbol, lang.ByType, at)
-	return true
+	sym := t.Func.Symbol
+	if sym == nil && len(t.Func.Signatures) > 0 {
+		sym = returnedAt(t.Func.Signatures[0]).symbol()
+	}
+	r.out.Edge(r.from, graph.Calls, sym, lang.ByType, at)
+	return sym != nil
 }
 
 // localCall reports a call of a parameter or local variable.

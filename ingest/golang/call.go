@@ -136,6 +136,8 @@ func (r *goResolver) reportCall(v value, at int) {
 			ev = lang.ByDynamic
 		}
 		r.out.Unresolved(r.from, v.name, ev, at)
+	case mAnyMethod:
+		r.out.Unresolved(r.from, v.name, lang.ByAlternative, at)
 	case mNone:
 		if v.name != "" {
 			r.out.Unresolved(r.from, v.name, lang.NoEvidence, at)

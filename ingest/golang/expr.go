@@ -11,16 +11,17 @@ import (
 type mode uint8
 
 const (
-	mNone    mode = iota // not known
-	mValue               // a value without a name of its own
-	mLocal               // a local variable
-	mFunc                // a function or method of the tree
-	mVar                 // a package variable, constant or field of the tree
-	mType                // a type
-	mBuiltin             // a predeclared function
-	mPackage             // a package
-	mForeign             // a name of a package outside the tree
-	mMember              // a member of a type outside the tree
+	mNone      mode = iota // not known
+	mValue                 // a value without a name of its own
+	mLocal                 // a local variable
+	mFunc                  // a function or method of the tree
+	mVar                   // a package variable, constant or field of the tree
+	mType                  // a type
+	mBuiltin               // a predeclared function
+	mPackage               // a package
+	mForeign               // a name of a package outside the tree
+	mMember                // a member of a type outside the tree
+	mAnyMethod             // a method of an interface that has no symbol
 )
 
 // value is what is known of an expression.
@@ -372,6 +373,8 @@ func (r *goResolver) member(typ *goType, name string) value {
 		return none
 	case f.external != nil:
 		return value{mode: mMember, typ: unknownType, recv: f.external, name: name}
+	case f.literal:
+		return value{mode: mAnyMethod, typ: f.typ, name: name}
 	case f.member == nil:
 		v := valueOf(f.typ)
 		v.name = name

@@ -73,6 +73,7 @@ type goMember struct {
 	of         *goNamed
 	generic    *goMember // the declared method, if this is one with type arguments put in
 	overrides  []*lang.Symbol
+	similar    []*lang.Symbol // that it may implement; see markSimilar
 }
 
 func (n *goNamed) text() string {

@@ -12,6 +12,7 @@ import (
 type found struct {
 	member   *goMember
 	typ      *goType // with the type arguments put in
+	literal  bool    // a method of an interface that has no symbol
 	external *goType // not in the tree, but it can only come from this embedded type
 }
 
@@ -84,7 +85,7 @@ func ownMember(x *goType, name string, depth int) (found, bool) {
 	}
 	for _, f := range x.fields {
 		if f.name == name && !f.embedded {
-			return found{typ: f.typ}, true
+			return found{typ: f.typ, literal: x.kind == tInterface}, true
 		}
 	}
 	return found{}, false
@@ -189,8 +190,8 @@ func embeddedOf(n *goNamed) []goField {
 
 // implementations finds which types of the tree implement which interfaces, of the tree or of what
 // it imports from the standard library: all methods are there with identical types. Interfaces that
-// embed something unknown are left out, for their methods are not all known; so are generic and
-// empty ones.
+// embed something unknown are left out, for their methods are not all known; so are empty
+// ones. Generic ones get only the guesses of markSimilar.
 func (g *golang) implementations() {
 	var ifaces, concrete []*goNamed
 	for _, p := range g.sortedPackages() {
@@ -202,7 +203,7 @@ func (g *golang) implementations() {
 			u := under(&goType{kind: tNamed, named: n})
 			switch {
 			case u.kind == tInterface:
-				if len(set) > 0 && !n.open && !u.union && len(n.params) == 0 &&
+				if len(set) > 0 && !n.open && !u.union &&
 					(!p.sym.Foreign || isExported(n.name)) {
 					ifaces = append(ifaces, n)
 				}
@@ -220,8 +221,10 @@ func (g *golang) implementations() {
 	sigs := map[*goMember]string{}
 	for _, i := range ifaces {
 		for _, n := range holders[rarest(i.set, holders)] {
-			if implements(n, i, sigs) {
+			if len(i.params) == 0 && implements(n, i, sigs) {
 				markImplements(n, i)
+			} else if !i.pkg.sym.Foreign {
+				markSimilar(n, i)
 			}
 		}
 	}

@@ -186,6 +186,9 @@ func (n *goNamed) concluded() uint64 {
 		for _, o := range m.overrides {
 			h ^= one(m.sym.Key, o)
 		}
+		for _, o := range m.similar {
+			h ^= one("~"+m.sym.Key, o)
+		}
 	}
 	return h
 }

@@ -189,6 +189,9 @@ func (r *goResolver) function(c int, doc string) {
 			for _, o := range member.overrides {
 				r.out.Edge(r.from, graph.Overrides, o, lang.ByType, 0)
 			}
+			for _, o := range member.similar {
+				r.out.Edge(r.from, graph.Overrides, o, lang.ByGuess, 0)
+			}
 		}
 	}
 	r.complexity = 1

@@ -142,7 +142,7 @@ func (r *resolver) single(i int) {
 	r.annotations(i)
 	name, value, written := t.Child(i, lang.FName), t.Child(i, lang.FValue), t.Child(i, lang.FType)
 	if name == 0 { // try (x)
-		r.statements(i)
+		r.implicitCall(r.value(t.First(i), nil), "close", t.First(i))
 		return
 	}
 	if t.Kind(i) == lang.KCatchFormalParameter {
@@ -154,6 +154,7 @@ func (r *resolver) single(i int) {
 		given = r.value(value, nil)
 	}
 	if t.Kind(i) == lang.KEnhancedForStatement {
+		r.implicitCall(given, "iterator", value)
 		given = r.each(given)
 	}
 	if s := readType(t, written); s.form != fClass || s.name != "var" {
@@ -161,10 +162,23 @@ func (r *resolver) single(i int) {
 		given = r.typ(arrayOf(s, dimensions(t, i)))
 	}
 	r.declare(name, given)
+	if t.Kind(i) == lang.KResource {
+		r.implicitCall(given, "close", name)
+	}
 	if t.Kind(i) == lang.KEnhancedForStatement {
 		r.complexity++
 		r.statement(t.Child(i, lang.FBody))
 		r.stack = r.stack[:top]
+	}
+}
+
+// implicitCall reports a method of the tree, without parameters, that a statement calls.
+func (r *resolver) implicitCall(on *typ, name string, at int) {
+	if r.out == nil || at == 0 {
+		return
+	}
+	if found := countFits(r.a.methods(on, name), 0); len(found) > 0 && found[0].m.class.file != nil {
+		r.out.EdgeAt(r.from, graph.Calls, found[0].m.sym, lang.ByDynamic, r.out.SiteOf(at))
 	}
 }
 

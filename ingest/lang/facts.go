@@ -108,13 +108,15 @@ type Evidence struct {
 
 // The evidence that extractors have.
 var (
-	BySyntax   = Evidence{graph.Exact, graph.FromSyntax, 100}
-	ByImport   = Evidence{graph.Exact, graph.FromImport, 100}
-	ByType     = Evidence{graph.Exact, graph.FromType, 100}
-	ByDynamic  = Evidence{graph.Dynamic, graph.FromType, 50}
-	ByGuess    = Evidence{graph.Heuristic, graph.FromType, 70}
-	NoEvidence = Evidence{graph.ResolutionNone, graph.FromSyntax, 0}
-	ByIndex    = Evidence{graph.Exact, graph.FromSCIP, 100}
+	BySyntax  = Evidence{graph.Exact, graph.FromSyntax, 100}
+	ByImport  = Evidence{graph.Exact, graph.FromImport, 100}
+	ByType    = Evidence{graph.Exact, graph.FromType, 100}
+	ByDynamic = Evidence{graph.Dynamic, graph.FromType, 50}
+	ByGuess   = Evidence{graph.Heuristic, graph.FromType, 70}
+	// ByAlternative is one of several targets, of which the value decides.
+	ByAlternative = Evidence{graph.OverloadSet, graph.FromType, 50}
+	NoEvidence    = Evidence{graph.ResolutionNone, graph.FromSyntax, 0}
+	ByIndex       = Evidence{graph.Exact, graph.FromSCIP, 100}
 )
 
 // Edge adds an edge; at is the place in the tree where it occurs, 0 for none. The site is that of

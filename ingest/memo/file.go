@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/ingest/lang"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/ingest/lang"
 )
 
 // File is what is remembered of a file or directory.

@@ -93,6 +93,8 @@ func (w *walker) declareFunction(d, span int, name string) *function {
 	w.m.inOrder = append(w.m.inOrder, fn)
 	for _, dec := range decorators(t, span) {
 		switch last := dec[strings.LastIndexByte(dec, '.')+1:]; last {
+		case "overload":
+			fn.overload = true
 		case "staticmethod":
 			fn.how = staticMethod
 		case "classmethod", "abstractclassmethod":
@@ -150,7 +152,9 @@ func (w *walker) decorators(span int, fn *function) {
 	var made []*expr
 	for c := range w.t.Kids(span) {
 		if w.t.Kind(c) == lang.KDecorator {
-			made = append(made, w.value(w.t.First(c)))
+			decorator := w.value(w.t.First(c))
+			made = append(made, decorator)
+			w.see(applied, decorator, w.t.First(c))
 		}
 	}
 	if w.r == nil && fn != nil && len(made) > 0 && fn.how == plainMethod && !fn.context {

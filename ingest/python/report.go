@@ -15,6 +15,8 @@ const (
 	called
 	typed
 	derived // as a base class
+	implied // a method that the language calls
+	applied // as a decorator without arguments
 	given   // as an argument of a call: e is an opKeyword whose args hold the callee
 )
 
@@ -38,13 +40,19 @@ type reporter struct {
 	events []event
 	scopes map[string]lang.Scope // by key, of what has a vertex
 	places map[string]int        // of callables, in out.Owner.Vertices
+
+	implemented map[string]bool // see isOverload
 }
 
 func (r *reporter) flush() {
 	for _, x := range r.events {
 		r.from = x.from
-		if x.how == given {
+		switch x.how {
+		case given:
 			r.noteArgument(x)
+			continue
+		case implied:
+			r.implicitCall(x)
 			continue
 		}
 		b := r.v.bind(x.e)
@@ -52,10 +60,16 @@ func (r *reporter) flush() {
 		case used:
 			r.use(b, x.at)
 			r.noteUse(x, b)
+			r.alternatives(x, b)
+		case applied:
+			if b.ref == rFunc {
+				r.furtherEdge(graph.Calls, b.sym, lang.ByDynamic, x.at)
+			}
 		case called:
 			if b.ref != rNone || !r.dispatch(x.e, x.at) {
 				r.call(b, x.at)
 			}
+			r.alternatives(x, b)
 		case typed:
 			r.useType(b, x.at)
 		case derived:

@@ -112,6 +112,9 @@ func (r *reporter) function(d, span int, fn *function) lang.Scope {
 	if r == nil {
 		return lang.Scope{}
 	}
+	if r.isOverload(fn) {
+		return r.from
+	}
 	body := r.t.Child(d, lang.FBody)
 	def := lang.Definition{Sym: fn.sym, Kind: graph.Function, Name: fn.name, Node: span,
 		Flags: r.flags(fn.name), Doc: r.docstring(body), Signature: r.header(d, body), Body: body}
@@ -152,6 +155,9 @@ func (r *reporter) decorated(span int) (f graph.Flags) {
 }
 
 func (r *reporter) complexity(fn *function, n uint32) {
+	if r.isOverload(fn) {
+		return
+	}
 	v := &r.out.Owner.Vertices[r.places[fn.sym.Key]]
 	v.Complexity = max(v.Complexity, n)
 }

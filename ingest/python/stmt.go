@@ -34,7 +34,7 @@ func (w *walker) statement(i int) {
 		w.assignment(i)
 	case lang.KAugmentedAssignment:
 		w.augmented(i)
-	case lang.KBlock, lang.KExpressionStatement, lang.KElseClause, lang.KWithStatement,
+	case lang.KBlock, lang.KExpressionStatement, lang.KElseClause,
 		lang.KWithClause, lang.KDeleteStatement, lang.KError, lang.KInterpolation,
 		lang.KIfClause:
 		w.children(i)
@@ -59,6 +59,9 @@ func (w *walker) control(i int) {
 		w.match(i)
 	case lang.KAsPattern:
 		w.asPattern(i)
+	case lang.KWithStatement:
+		w.async = w.t.Bytes(i)[0] == 'a'
+		w.children(i)
 	case lang.KWithItem:
 		w.withItem(i)
 	case lang.KReturnStatement:
@@ -314,11 +317,20 @@ func (w *walker) asPattern(i int) {
 // withItem visits value [as name]: the name is what __enter__ gives.
 func (w *walker) withItem(i int) {
 	v := w.t.Child(i, lang.FValue)
-	if v == 0 || w.t.Kind(v) != lang.KAsPattern {
+	if v == 0 {
 		w.children(i)
 		return
 	}
-	e := &expr{op: opEnter, x: w.value(w.t.First(v))}
+	manager := v
+	if w.t.Kind(v) == lang.KAsPattern {
+		manager = w.t.First(v)
+	}
+	e := &expr{op: opEnter, x: w.value(manager)}
+	if w.async {
+		w.seeImplicit(e.x, manager, "__aenter__", "__aexit__")
+	} else {
+		w.seeImplicit(e.x, manager, "__enter__", "__exit__")
+	}
 	if a := w.t.Child(v, lang.FAlias); a != 0 {
 		w.assign(a, e)
 	}

@@ -171,6 +171,7 @@ type function struct {
 	result    *expr // what a call gives
 	decorated *expr // what decorators make of it, nil if nothing is known
 	value     types // the function as a value
+	overload  bool  // it is only a signature
 }
 
 // param is a parameter.

@@ -20,6 +20,7 @@ type walker struct {
 	maybe  bool // below an if or try of the module, whose other ways may define the same
 	quiet  bool // what is looked at was told already
 	naming bool // strings may be names of types
+	async  bool // of the last with statement
 	itself int  // the string that TypeVar and NewType get first: their own name
 }
 
@@ -371,7 +372,9 @@ var operators = map[string]string{"+": "__add__", "-": "__sub__", "*": "__mul__"
 func (w *walker) binary(i int) *expr {
 	a, b := w.t.Child(i, lang.FLeft), w.t.Child(i, lang.FRight)
 	x, y := w.value(a), w.value(b)
-	return &expr{op: opOperator, x: x, args: []*expr{y}, name: operators[w.between(a, b)]}
+	e := &expr{op: opOperator, x: x, args: []*expr{y}, name: operators[w.between(a, b)]}
+	w.seeImplicit(x, i, e.name)
+	return e
 }
 
 // conditional visits `a if c else b`.
@@ -528,7 +531,9 @@ func (w *walker) comprehension(i int) *expr {
 
 // bindLoop gives the names on the left of `in` what the right side holds.
 func (w *walker) bindLoop(i int) {
-	w.assign(w.t.Child(i, lang.FLeft), &expr{op: opEach, x: w.value(w.t.Child(i, lang.FRight))})
+	over := w.value(w.t.Child(i, lang.FRight))
+	w.seeImplicit(over, w.t.Child(i, lang.FRight), "__iter__")
+	w.assign(w.t.Child(i, lang.FLeft), &expr{op: opEach, x: over})
 }
 
 func (w *walker) yield(i int) *expr {

@@ -194,6 +194,11 @@ func (w *walker) named(i int, want want) value {
 		}
 	}
 	e, on := w.find(name, want)
+	if w.rules.fields && e != nil && e.kind == graph.Field { // @name does not hide the method name
+		if method, of := w.find(name, aCall); method != nil {
+			e, on = method, of
+		}
+	}
 	switch {
 	case e != nil:
 		return w.valueOf(e, on, i, want)

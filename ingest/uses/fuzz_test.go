@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/ingest/lang"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/ingest/lang"
 )
 
 // FuzzRecord reads one text as every language, template and configuration, with a definition and an

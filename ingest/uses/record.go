@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/ingest/lang"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/ingest/lang"
 )
 
 // recorder collects the entries of one file.

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/ingest/lang"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/ingest/lang"
 )
 
 // values records the classes, objects and modules that are passed on or indexed.

@@ -408,7 +408,7 @@ func siblings(a, b string) bool {
 		return true
 	}
 	if a == "internal/changeset" { // encodes the model
-		return b == "graph"
+		return first(b) == "graph"
 	}
 	if a == "internal/render" { // formats the messages of the API
 		return b == "api/..."

@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
 	"github.com/codegraphdb/codegraph/internal/coldsort"
@@ -54,6 +55,11 @@ func (s *Session) Clones(ctx context.Context, req CloneRequest) ([]CloneGroup, e
 			continue
 		}
 		if byHash[v.BodyHash] == nil {
+			if empty, err := g.emptyBody(ctx, n); err != nil {
+				return nil, err
+			} else if empty {
+				continue
+			}
 			byHash[v.BodyHash] = &body{lines: lineCount(v)}
 			bodies = append(bodies, byHash[v.BodyHash])
 		}
@@ -83,6 +89,22 @@ func (s *Session) Clones(ctx context.Context, req CloneRequest) ([]CloneGroup, e
 		return b.DuplicatedLines - a.DuplicatedLines
 	})
 	return out, err
+}
+
+// emptyBody reports whether a callable has only a signature, comments and placeholders.
+func (g *Graph) emptyBody(ctx context.Context, n node) (bool, error) {
+	v := g.vertex[n]
+	if v.Complexity > 1 {
+		return false, nil
+	}
+	text, err := g.text(ctx, n)
+	tokens := spelling(text, v.Lang)
+	end := len(tokens)
+	for end > 0 && (isListed(tokens[end-1], "; , . pass") || strings.HasSuffix(tokens[end-1], `"""`)) {
+		end--
+	}
+	last := strings.Join(tokens[max(end-2, 0):end], " ")
+	return last == "{ }" || last == ") end" || strings.HasSuffix(last, " :"), err
 }
 
 // loadVectors returns the bodies that have a stored vector.

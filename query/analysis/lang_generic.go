@@ -3,6 +3,7 @@ package analysis
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -150,20 +151,32 @@ func (x *fileScan) pattern(open int) bool {
 
 // classifyWord trusts only imports in files that use the symbol.
 func (*genericRules) classifyWord(x *fileScan, i int) (verdict, string) {
-	first := i
-	for x.open[first] >= 0 {
-		first = x.open[first]
-	}
-	for !x.startsLine(first) {
-		first--
-	}
-	switch {
-	case x.is(first, "import from use using") && x.used && len(x.namesakes()) == 0:
+	switch first := x.statementStart(i); {
+	case x.is(first, "import from use using") && x.used && !x.hasRival():
 		return related, "an import of this name"
 	case x.subject.member && !x.selected(i) && x.rules.explicitReceiver:
 		return unrelated, ""
 	}
 	return uncertain, "the same name, not resolved"
+}
+
+// statementStart returns the first token of the line on which the outermost bracket around i opens.
+func (x *fileScan) statementStart(i int) int {
+	for x.open[i] >= 0 {
+		i = x.open[i]
+	}
+	for !x.startsLine(i) {
+		i--
+	}
+	return i
+}
+
+// hasRival reports whether an import of the subject's name could mean another symbol. Of members,
+// only static ones and types can be imported.
+func (x *fileScan) hasRival() bool {
+	return slices.ContainsFunc(x.namesakes(), func(n node) bool {
+		return !isMemberKind(x.vertex[n].Kind) || x.vertex[n].Has(graph.FlagStatic)
+	})
 }
 
 // classifyString doubts a string that is exactly the name, or an interpolation of it.

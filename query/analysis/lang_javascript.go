@@ -101,6 +101,14 @@ func (*scriptRules) tiedNames(p *planner, n node) (out []node) {
 	return out
 }
 
+func (r *scriptRules) checkDefinition(p *planner, n node) {
+	if parent := p.parent[n]; parent != none && p.vertex[n].Kind == graph.Function &&
+		p.vertex[parent].Kind == graph.Function {
+		p.doubt("it is returned by " + p.vertex[parent].Name + ", whose callers may use its name")
+	}
+	r.genericRules.checkDefinition(p, n)
+}
+
 func (*scriptRules) namesakeDoubt(p *planner, n node) string {
 	matches := func(m node) bool { return p.parent[m] != none && p.mayMatch(p.parent[m], p.parent[n]) }
 	if p.vertex[n].Kind == graph.EnumMember || p.subject.Kind == graph.EnumMember ||

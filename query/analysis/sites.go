@@ -324,6 +324,8 @@ func (x *fileScan) classify(i int, t token) {
 		holder: x.holderOf(i)}
 	c, v := x.claims[[2]uint32{t.line, t.column}], related
 	switch {
+	case c.ours && !c.definition && x.callsLocal(i, c):
+		return
 	case c.ours && c.other:
 		v, site.Evidence = uncertain, "may also refer to another symbol"
 	case c.definition:
@@ -356,6 +358,20 @@ func (x *fileScan) classify(i int, t token) {
 	case uncertain:
 		x.doubt(site.Place, site.Evidence)
 	}
+}
+
+// callsLocal reports whether a resolved call goes through a local variable that holds the subject
+// and has its name.
+func (x *fileScan) callsLocal(i int, c claim) bool {
+	holder := x.holderOf(i)
+	if c.typ != graph.Calls || x.selected(i) || x.at(i+1) != "(" || x.at(i-1) == "@" {
+		return false
+	}
+	if x.subject.Kind == graph.Method {
+		return x.rules.fileModules || x.rules.explicitReceiver && x.vertex[holder].Kind.Callable()
+	}
+	return x.rules.explicitReceiver && x.shadowed[holder] && x.vertex[holder].Kind.Callable() &&
+		!x.subject.member
 }
 
 // findCaptures reports uses of the new name that the renamed sites could be confused with.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/internal/changeset"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/internal/changeset"
 	"github.com/codegraphdb/codegraph/query/read"
 	record "github.com/codegraphdb/codegraph/query/uses"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
-	"github.com/codegraphdb/codegraph/internal/coldsort"
 	"github.com/codegraphdb/codegraph/graph/usage"
+	"github.com/codegraphdb/codegraph/internal/coldsort"
 )
 
 // Place is a place from which a symbol may be reached.

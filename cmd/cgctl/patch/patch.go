@@ -18,11 +18,26 @@ import (
 // contextLines surround each change.
 const contextLines = 3
 
-// Rename returns the diff for one repository of a plan. It fails if a file that contains the name
+// Patch is a rename in one repository.
+type Patch struct {
+	Diff []byte
+
+	plan  *queryv1.PlanRefactoringResponse
+	repo  string
+	files map[string]*change // all that contain the name
+}
+
+// change is a file before and after a patch.
+type change struct {
+	before, after string
+	sites         []*queryv1.PlanSite
+}
+
+// Rename returns the patch for one repository of a plan. It fails if a file that contains the name
 // differs from the planned revision. Others lists the checkout's further source files, which must
 // not contain it.
 func Rename(plan *queryv1.PlanRefactoringResponse, repo string, checkout fs.FS, others []string) (
-	[]byte, error) {
+	*Patch, error) {
 	name, texts := plan.GetSymbol().GetName(), map[string]string{}
 	for _, f := range plan.GetFiles() {
 		if f.GetRepo() != repo {
@@ -52,6 +67,10 @@ func Rename(plan *queryv1.PlanRefactoringResponse, repo string, checkout fs.FS, 
 			}
 		}
 	}
+	p := &Patch{plan: plan, repo: repo, files: map[string]*change{}}
+	for path, text := range texts {
+		p.files[path] = &change{before: text, after: text}
+	}
 	var out bytes.Buffer
 	for _, path := range slices.Sorted(maps.Keys(edits)) {
 		before := slices.Collect(strings.Lines(texts[path]))
@@ -60,8 +79,10 @@ func Rename(plan *queryv1.PlanRefactoringResponse, repo string, checkout fs.FS, 
 			return nil, differs(path, repo)
 		}
 		writeFile(&out, path, before, after)
+		p.files[path] = &change{texts[path], strings.Join(after, ""), edits[path]}
 	}
-	return out.Bytes(), nil
+	p.Diff = out.Bytes()
+	return p, nil
 }
 
 func differs(path, repo string) error {

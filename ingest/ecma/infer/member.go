@@ -92,10 +92,14 @@ func (c *Checker) paramMember(t *Type, name string) Value {
 func (c *Checker) unionMember(t *Type, name string) Value {
 	var out Value
 	var types []*Type
+	var methods []*lang.Symbol
 	for _, part := range t.parts {
 		v := c.member(part, name)
 		if v.Ref == RefNone {
 			continue
+		}
+		if v.Ref == RefFunc && v.Symbol != nil && !v.Symbol.Foreign {
+			methods = append(methods, v.Symbol)
 		}
 		if out.Ref != RefNone && out.Symbol != v.Symbol {
 			out.Ref = RefSeveral
@@ -106,6 +110,9 @@ func (c *Checker) unionMember(t *Type, name string) Value {
 	}
 	if out.Ref == RefNone {
 		return Value{Label: name}
+	}
+	if out.Ref == RefSeveral && len(methods) == len(types) {
+		out.Several = methods
 	}
 	out.Type = c.union(types...)
 	return out

@@ -32,6 +32,8 @@ type Value struct {
 	Symbol   *lang.Symbol
 	Evidence lang.Evidence
 	Label    string // how it is spelled
+	// Several are the methods of RefSeveral, if all its members are methods of the tree.
+	Several []*lang.Symbol
 }
 
 func plain(t *Type) Value { return Value{Type: t} }
