@@ -164,7 +164,8 @@ func (f *fixture) send(cgctl release, p probe) (code int, values []any) {
 func (f *fixture) wantKept(when string, probes []probe, released, got transcript) {
 	f.t.Helper()
 	for _, p := range probes {
-		if lost := p.rules.lost("", released[p.name], got[p.name]); len(lost) > 0 {
+		result := uncorrected(released[p.name], got[p.name])
+		if lost := p.rules.lost("", released[p.name], result); len(lost) > 0 {
 			f.t.Errorf("%s: %s:\n%s", when, p.name, strings.Join(lost[:min(len(lost), 8)], "\n"))
 		}
 	}
