@@ -119,7 +119,7 @@ func checkPlaces(t *testing.T, f *graph.OwnerFacts, src []byte) {
 	}
 	for _, e := range f.Edges {
 		for _, s := range e.Sites {
-			if line := begins[e.Src] + s.Line; !inside(line, s.Column) {
+			if line := max(begins[e.Src], 1) + s.Line; !inside(line, s.Column) {
 				t.Errorf("%s -> %s at %d:%d, outside of the file", e.Type, e.DstKey, line, s.Column)
 			}
 		}

@@ -27,8 +27,8 @@ func (f *Facts) NoteUnknownMember(at int) {
 	f.Notes.UnknownMembers = append(f.Notes.UnknownMembers, f.tree.Start(f.tree.NameOf(at)))
 }
 
-// SiteOf returns the position of the name at a place of the tree, for an edge that is implied there.
-// Such an edge is no mention in the Trace.
+// SiteOf returns the position of the name at a place of the tree, for an edge that is implied
+// there. Such an edge is no mention in the Trace.
 func (f *Facts) SiteOf(at int) (site graph.Site) {
 	site.Line, site.Column = f.tree.Position(f.tree.Start(f.tree.NameOf(at)))
 	return site

@@ -267,8 +267,8 @@ func (c *change) position(at int) (line, column int) {
 	return strings.Count(head, "\n") + 1, len(head) - strings.LastIndexByte(head, '\n')
 }
 
-// origins returns a function from offsets after the patch to offsets before it. All of a replacement
-// comes from the start of its site, which holds a name of the given length.
+// origins returns a function from offsets after the patch to offsets before it. All of a
+// replacement comes from the start of its site, which holds a name of the given length.
 func (c *change) origins(length int) func(int) int {
 	type edit struct{ before, after, length int }
 	starts := []int{0}
