@@ -19,6 +19,7 @@ type result struct {
 	output any // nil where only the code is compared
 	rules  rules
 	past   bool // it reads a revision from before the upgrade
+	exempt bool // from the comparison
 }
 
 // hidden are texts of lib and svc, which the restricted reader must never see.
@@ -41,7 +42,8 @@ func (f *agedFixture) results() (out []result) {
 			if p.token != "" && slices.ContainsFunc(hidden, shown) {
 				f.t.Errorf("%s shows another repository: %.2000s", p.name, raw)
 			}
-			r := result{name: p.name, code: code, rules: p.rules, past: f.readsPast(p.name)}
+			r := result{name: p.name, code: code, rules: p.rules, past: f.readsPast(p.name),
+				exempt: p.incomparable}
 			if i < len(data) {
 				r.output = normalize(values, f.dir)
 			}
@@ -100,6 +102,9 @@ func sortRows(values []any) {
 // differences compares a result with that of a fresh cluster. One that rests on a revision that a
 // release ingested may differ if it reports a gap that the fresh one lacks.
 func (r result) differences(fresh result, released bool) []string {
+	if r.exempt {
+		return nil
+	}
 	if r.code != fresh.code {
 		return []string{fmt.Sprintf("the code is %d, not %d", r.code, fresh.code)}
 	}
@@ -120,10 +125,19 @@ func (r result) differences(fresh result, released bool) []string {
 	return added
 }
 
-// gaps returns the gaps of all trailers in a JSON value.
+// gaps returns the gaps in a JSON value: those of trailers, of MCP texts and of repositories.
 func gaps(value any) (found []string) {
 	switch value := value.(type) {
+	case string:
+		for line := range strings.Lines(value) {
+			if strings.HasPrefix(line, "-- may lack:") {
+				found = append(found, line)
+			}
+		}
 	case map[string]any:
+		if value["lacks_uses"] == true {
+			found = append(found, "lacks_uses")
+		}
 		listed, _ := value["gaps"].([]any)
 		for _, gap := range listed {
 			found = append(found, string(encode(gap)))

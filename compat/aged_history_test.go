@@ -24,6 +24,7 @@ type step struct {
 var history = []step{
 	{name: "the upgrade", age: (*agedFixture).upgrade},
 	{name: "finalizing", age: (*agedFixture).finalize, checkpoint: true},
+	{name: "an unchanged ingest", age: (*agedFixture).ingestUnchanged},
 	{name: "revisions", age: (*agedFixture).churnRevisions, outcome: (*agedFixture).lastRevisions},
 	{name: "Cypher writes", age: (*agedFixture).churnWrites, outcome: (*agedFixture).lastWrites},
 	{name: "constraints", age: (*agedFixture).churnSchema, outcome: (*agedFixture).lastSchema},
@@ -128,6 +129,13 @@ func (f *agedFixture) upgrade() {
 
 func (f *agedFixture) finalize() { f.do("upgrade", "finalize") }
 
+func (f *agedFixture) ingestUnchanged() {
+	f.ingest("app")
+	f.ingest("lib")
+	f.withWorker(current, "repo", "sync", "svc", "--wait")
+	f.released = false
+}
+
 // churnRevisions removes annotated symbols and brings them back, and deletes a repository.
 func (f *agedFixture) churnRevisions() {
 	f.ingest("app", "main.go", "package main\n\nfunc main() {}\n", "tax.py", "def broken(:\n")
@@ -147,7 +155,6 @@ func (f *agedFixture) lastRevisions() {
 	f.commitService()
 	f.withWorker(current, "repo", "sync", "svc", "--wait")
 	f.addNote(current)
-	f.released = false
 }
 
 const flakyJob = "def flaky():\n    return 1\n"

@@ -23,7 +23,7 @@ func (f *agedFixture) reads() (data, others []probe) {
 		query("Function", "CALL db.labels()"),
 		query("main", "CALL cg.callers('checkout') YIELD node RETURN node.name"),
 		command("using index", "explain", "MATCH (n:Note {n: 1}) RETURN n").with(varying("plan")),
-		command("unused", "analyze", "dead-code", "--repo=lib", "--certain"),
+		command("unused", "analyze", "dead-code", "--repo=lib", "--certain").unless(f.released, ""),
 		command("tax", "analyze", "cycles", "--repo=app", "--level=file"),
 		command("total_tax", "analyze", "hotspots", "--repo=app"),
 		command("total_tax", "analyze", "clones", "--repo=app", "--min-lines=5"),
@@ -36,9 +36,10 @@ func (f *agedFixture) reads() (data, others []probe) {
 		command("checkout", "plan", "delete", "Store.Put", "--repo=lib").failing(),
 		command("store.go", "plan", "move", "valid", "keys.go", "--repo=lib"),
 		command("main", "plan", "change-signature", "checkout", "()"),
-		command("", "repo", "audit", dir("app"), "--name=app", "--seed=1"),
+		command("", "repo", "audit", dir("app"), "--name=app", "--seed=1").
+			refusedIf(f.released, "an earlier release"),
 		text("+func ok", "", "plan", "rename", "valid", "ok", "--patch", "--dir", dir("lib"),
-			"--patch-repo=lib"),
+			"--patch-repo=lib").refusedIf(f.released, ""),
 		text("checkout", "", "repo", "export", "app"),
 		text("total_tax", "MATCH (f:Function {repo: 'app'}) RETURN f.name ORDER BY f.name;\n", "shell"),
 		f.stdioMCP("main", call),
@@ -54,6 +55,20 @@ func (f *agedFixture) reads() (data, others []probe) {
 		command("layers", "backup", "show", "--from", f.backups),
 		command("", "backup", "verify", "--from", f.backups),
 	}, f.clusterReads())
+}
+
+// unless expects another text if a condition holds.
+func (p probe) unless(condition bool, has string) probe {
+	if condition {
+		p.has = has
+	}
+	return p
+}
+
+// refusedIf expects a failure with a text if a condition holds. It is then not compared.
+func (p probe) refusedIf(condition bool, has string) probe {
+	p.fails, p.incomparable = condition, condition
+	return p.unless(condition, has)
 }
 
 // newestJob shows a job, whose id differs between clusters.

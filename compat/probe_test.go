@@ -23,7 +23,9 @@ type probe struct {
 	fails bool
 	// unchecked turns has and fails off, for a probe that is only compared.
 	unchecked bool
-	token     string // instead of the admin's
+	// incomparable is set if a fresh cluster must give another result.
+	incomparable bool
+	token        string // instead of the admin's
 	// send uses the given cgctl, if any. It returns an exit code or an HTTP status, and JSON values.
 	send  func(c *cluster, cgctl release) (code int, output []byte)
 	rules rules

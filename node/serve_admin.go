@@ -209,7 +209,8 @@ func repository(snap *cluster.Snapshot, r *cluster.Repository) *adminv1.Reposito
 		SkippedFiles: cur.Stats.SkippedFiles, PartialFiles: cur.Stats.PartialFiles,
 		Lines: cur.Stats.Lines, Vertices: cur.Stats.Vertices, Edges: cur.Stats.Edges,
 		Unresolved: cur.Stats.Unresolved, Revisions: uint32(r.Count),
-		Source: jobs.SourceOf(snap.Jobs(), r.Name)}
+		Source: jobs.SourceOf(snap.Jobs(), r.Name), LacksUses: r.Count > 0 && !cur.Stats.UsesRecorded}
+	out.NeedsIngest = out.LacksUses && snap.Version() >= cluster.VersionUses
 	for _, p := range r.Packages {
 		out.Packages = append(out.Packages, p.Manager+" "+p.Name)
 	}

@@ -91,6 +91,9 @@ func repoDetails(r *adminv1.Repository) *table {
 		return t
 	}
 	t.add("revision", r.GetRevision())
+	if r.GetNeedsIngest() {
+		t.add("outdated", "an earlier release ingested it; run `cgctl ingest` or `cgctl repo sync`")
+	}
 	t.add("at", instant(r.GetTimestamp()))
 	t.add("revisions", r.GetRevisions())
 	t.add("files", fmt.Sprintf("%d, %d skipped, %d partially parsed", r.GetFiles(),

@@ -64,6 +64,11 @@ func Audit(ctx context.Context, c RepositoryClient, project *ingest.Project, w A
 			len(x.other), x.other[0]).
 			WithRemedy("run `cgctl ingest` first")
 	}
+	if len(x.found.Drifted) > 0 && repo.GetLacksUses() {
+		return nil, graph.Errorf("", graph.KindConflict, "%d of %d files differ, but an earlier release "+
+			"may have ingested them, and releases store different facts", len(x.found.Drifted),
+			x.found.Files).WithRemedy("run `cgctl ingest` or `cgctl repo sync` first")
+	}
 	slices.SortFunc(x.found.Drifted, func(a, b DriftedFile) int {
 		return strings.Compare(a.Path, b.Path)
 	})
@@ -82,7 +87,7 @@ func (w AuditRequest) choose(p *ingest.Project) map[string]bool {
 	return out
 }
 
-// foreignTo tells which packages were another repository's when the last revision was taken in.
+// foreignTo tells which packages were another repository's when the last revision was ingested.
 func foreignTo(repo *adminv1.Repository) func(manager, name string) bool {
 	foreign := map[string]bool{}
 	for _, f := range repo.GetForeign() {

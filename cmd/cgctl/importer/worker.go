@@ -224,6 +224,8 @@ func remaining(stored *adminv1.Repository, job *adminv1.Job, line []string,
 		return line, nil
 	case at >= 0 && changed != "": // a work tree with changes: back to the commit
 		return line[at:], nil
+	case at == len(line)-1 && began && stored.GetNeedsIngest():
+		return line[at:], nil
 	case at >= 0:
 		return line[at+1:], nil
 	}

@@ -890,7 +890,12 @@ type Repository struct {
 	// Packages that this one declares and another repository has claimed.
 	Foreign []*ForeignPackage `protobuf:"bytes,17,rep,name=foreign,proto3" json:"foreign,omitempty"`
 	// Where jobs take it from; unset if nobody said.
-	Source        *Source `protobuf:"bytes,18,opt,name=source,proto3" json:"source,omitempty"`
+	Source *Source `protobuf:"bytes,18,opt,name=source,proto3" json:"source,omitempty"`
+	// The revision has no record of uses: an earlier release or another program ingested it, or the
+	// cluster version was below 3.
+	LacksUses bool `protobuf:"varint,19,opt,name=lacks_uses,json=lacksUses,proto3" json:"lacks_uses,omitempty"`
+	// Ingesting the same files again would give more complete results.
+	NeedsIngest   bool `protobuf:"varint,20,opt,name=needs_ingest,json=needsIngest,proto3" json:"needs_ingest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1049,6 +1054,20 @@ func (x *Repository) GetSource() *Source {
 		return x.Source
 	}
 	return nil
+}
+
+func (x *Repository) GetLacksUses() bool {
+	if x != nil {
+		return x.LacksUses
+	}
+	return false
+}
+
+func (x *Repository) GetNeedsIngest() bool {
+	if x != nil {
+		return x.NeedsIngest
+	}
+	return false
 }
 
 // RevisionInput is a revision of another repository.
@@ -2167,7 +2186,7 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\x12ListShardsResponse\x125\n" +
 	"\x06shards\x18\x01 \x03(\v2\x1d.codegraph.admin.v1.ShardInfoR\x06shards\"-\n" +
 	"\x17ListRepositoriesRequest\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\"\xed\x04\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\"\xaf\x05\n" +
 	"\n" +
 	"Repository\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
@@ -2190,7 +2209,10 @@ const file_codegraph_admin_v1_admin_proto_rawDesc = "" +
 	"\trevisions\x18\x0f \x01(\rR\trevisions\x129\n" +
 	"\x06inputs\x18\x10 \x03(\v2!.codegraph.admin.v1.RevisionInputR\x06inputs\x12<\n" +
 	"\aforeign\x18\x11 \x03(\v2\".codegraph.admin.v1.ForeignPackageR\aforeign\x122\n" +
-	"\x06source\x18\x12 \x01(\v2\x1a.codegraph.admin.v1.SourceR\x06source\"]\n" +
+	"\x06source\x18\x12 \x01(\v2\x1a.codegraph.admin.v1.SourceR\x06source\x12\x1d\n" +
+	"\n" +
+	"lacks_uses\x18\x13 \x01(\bR\tlacksUses\x12!\n" +
+	"\fneeds_ingest\x18\x14 \x01(\bR\vneedsIngest\"]\n" +
 	"\rRevisionInput\x12\x12\n" +
 	"\x04repo\x18\x01 \x01(\tR\x04repo\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\tR\brevision\x12\x1c\n" +
