@@ -53,6 +53,9 @@ func (c *call) callerGaps(ctx context.Context, v *read.Vertex) error {
 	if err := c.unresolvedCallers(ctx, v); err != nil {
 		return err
 	}
+	if err := c.unresolvedConstructions(ctx, v); err != nil {
+		return err
+	}
 	bases, err := c.overridden(ctx, v)
 	if err != nil {
 		return err
@@ -77,6 +80,20 @@ func (c *call) callerGaps(ctx context.Context, v *read.Vertex) error {
 	values, err := c.unrecordedValues(ctx, all)
 	c.placesGap(append(places, values...), v.Props.Name)
 	c.recordGaps(defs[:1])
+	return err
+}
+
+// unresolvedConstructions adds the gap for unresolved calls of the type of a constructor.
+func (c *call) unresolvedConstructions(ctx context.Context, v *read.Vertex) error {
+	if v.Props.Kind != graph.Constructor {
+		return nil
+	}
+	owners, err := c.incoming(ctx, []*read.Vertex{v}, graph.Contains)
+	for i := 0; err == nil && i < len(owners); i++ {
+		if t := owners[i].to; typeKinds.Has(t.Props.Kind) && t.Props.Name != v.Props.Name {
+			err = c.unresolvedCallers(ctx, t)
+		}
+	}
 	return err
 }
 

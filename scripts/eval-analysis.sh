@@ -2,8 +2,9 @@
 # usage: scripts/eval-analysis.sh
 # Judges dead code, breaking changes, renames, test selection and SARIF with outside tools, on pinned
 # repositories or on a copy of REPO=dir (a Go module, or a TypeScript project with a tsconfig.json).
-# ONLY=dead-code,breaking,rename-go,rename-ts,tests,sarif selects parts, SEED=n the random samples,
-# PORT=n the first port of the local node. EVAL=dir keeps tools and sources. Needs npm and Python 3.
+# ONLY=dead-code,breaking,rename-go,rename-ts,rename-python,rename-java,trace-python,tests,sarif selects
+# parts, SEED=n the random samples, PORT=n the first port of the local node. EVAL=dir keeps tools and
+# sources. Needs npm, Python 3, a JDK and Maven.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -16,9 +17,9 @@ for tool in golang.org/x/tools/cmd/{deadcode,goimports}@v0.54.0 \
 done
 [[ -x $GOBIN/node_modules/.bin/tsc ]] ||
 	npm install --prefix "$GOBIN" --ignore-scripts --no-audit --no-fund --loglevel=error typescript@7.1.2
-if [[ ! -x $GOBIN/venv/bin/check-jsonschema ]]; then
+if [[ ! -x $GOBIN/venv/bin/pytest ]]; then
 	python3 -m venv "$GOBIN/venv"
-	"$GOBIN/venv/bin/pip" install -q check-jsonschema==0.33.0
+	"$GOBIN/venv/bin/pip" install -q check-jsonschema==0.33.0 pytest==7.4.4
 fi
 
 repo=()

@@ -26,8 +26,11 @@ RELEASES = [("github.com/yuin/goldmark", "v1.1.0", "v1.7.4"),
 GO_MODULE = "github.com/google/go-cmp@v0.6.0"
 TESTED_MODULE = "github.com/spf13/pflag@v1.0.5"
 NPM_PACKAGE = "@tanstack/query-core@5.59.0"
+PYTHON_PACKAGE = "click==8.1.7"
+JAVA_SOURCES = "commons-cli:commons-cli:1.6.0"
 SARIF_SCHEMA = "github.com/owenrumney/go-sarif/v3@v3.3.1"  # carries the OASIS schema
 RENAMES, BREAKS, MIN_GIVEN = 50, 30, 0.8
+MIN_GIVEN_PYTHON_JAVA, MAX_LACKING = 0.75, 0.005
 REFUSED, VIOLATED = 7, 8  # exit codes of cgctl
 
 Result = subprocess.CompletedProcess[str]
@@ -212,7 +215,8 @@ def sample(e: Evaluation, tree: Path, condition: str) -> list[Any]:
     return symbols
 
 
-def renames(e: Evaluation, name: str, tree: Path, languages: str, errors: Callable[[], set[str]]) -> None:
+def renames(e: Evaluation, name: str, tree: Path, languages: str, errors: Callable[[], set[str]],
+            least: float = MIN_GIVEN) -> None:
     known, given, broken = errors(), 0, 0
     kinds: Counter[str] = Counter()
     # Constructors and Go's embedded fields have no name of their own.
@@ -232,7 +236,7 @@ def renames(e: Evaluation, name: str, tree: Path, languages: str, errors: Callab
             broken += 1
             detail(f"BROKEN {s['kind']} {s['name']} ({s['path']}:{s['line']}): {sorted(new)[-3:]}")
         e.restore(tree)
-    e.verdict(broken == 0 and given >= MIN_GIVEN * len(symbols) > 0,
+    e.verdict(broken == 0 and given >= least * len(symbols) > 0,
               f"renames in {name}: {share(given, len(symbols))} given, {broken} do not compile; "
               f"{len(known)} errors beforehand; sample: {dict(kinds.most_common())}")
 
@@ -268,6 +272,93 @@ def rename_ts(e: Evaluation) -> None:
         return {re.sub(r",\d+\): error (TS\d+).*", r") \1", x) for x in out.stdout.splitlines() if "error TS" in x}
 
     renames(e, e.repo.name if e.repo else NPM_PACKAGE, tree, "['typescript', 'tsx']", errors)
+
+
+def python_tree(e: Evaluation) -> Path:
+    source = e.scratch / "python"
+    if not source.exists():
+        source.mkdir()
+        e.run(source, e.tools / "venv/bin/pip", "download", "-q", "--no-deps", "--no-binary",
+              PYTHON_PACKAGE.split("=")[0], PYTHON_PACKAGE)
+        archive = next(source.glob("*.tar.gz"))
+        e.run(source, "tar", "xzf", archive, "--strip-components=1")
+        archive.unlink()
+    return e.checkout(source, "python")
+
+
+def pytest_failures(e: Evaluation, tree: Path, *options: str) -> set[str]:
+    out = e.run(tree, "env", f"PYTHONPATH={tree / 'src'}:{Path(__file__).resolve().parent}",
+                "PYTHONDONTWRITEBYTECODE=1", e.tools / "venv/bin/pytest", "-q", "--tb=no", "-rfE",
+                "-p", "no:cacheprovider", *options, check=False)
+    failures = {x.split(" - ")[0] for x in out.stdout.splitlines() if x.startswith(("FAILED", "ERROR"))}
+    return failures if " passed" in out.stdout else failures | {"no test passes"}
+
+
+def java_errors(e: Evaluation, tree: Path) -> set[str]:
+    out = e.run(tree, "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-d", e.scratch / "classes",
+                *tree.rglob("*.java"), check=False)
+    return {x for x in out.stderr.splitlines() if "error" in x}
+
+
+def deletions(e: Evaluation, name: str, tree: Path, errors: Callable[[], set[str]]) -> None:
+    known = errors()
+    certain = [d["symbol"] for d in e.json(tree, "analyze", "dead-code", "--certain")["symbols"]]
+    delete(tree, certain)
+    new = errors() - known
+    e.restore(tree)
+    e.verdict(not new and "no test passes" not in known,
+              f"dead code in {name}: deleted {len(certain)} certain; {len(new)} new errors")
+
+
+def rename_python(e: Evaluation) -> None:
+    if not e.repo:
+        tree = python_tree(e)
+        deletions(e, PYTHON_PACKAGE, tree, lambda: pytest_failures(e, tree))
+        renames(e, PYTHON_PACKAGE, tree, "['python'] AND s.path STARTS WITH 'src/'",
+                lambda: pytest_failures(e, tree), MIN_GIVEN_PYTHON_JAVA)
+
+
+def rename_java(e: Evaluation) -> None:
+    if e.repo:
+        return
+    source = e.scratch / "java"
+    source.mkdir()
+    e.run(source, "mvn", "-q", "dependency:unpack", f"-Dartifact={JAVA_SOURCES}:jar:sources", "-DoutputDirectory=.")
+    tree = e.checkout(source, "java")
+    deletions(e, JAVA_SOURCES, tree, lambda: java_errors(e, tree))
+    renames(e, JAVA_SOURCES, tree, "['java']", lambda: java_errors(e, tree), MIN_GIVEN_PYTHON_JAVA)
+
+
+def trace_python(e: Evaluation) -> None:
+    """Compares callers and dead code with the calls that a run of the tests makes."""
+    if e.repo:
+        return
+    tree, log = python_tree(e), e.scratch / "calls.json"
+    pytest_failures(e, tree, "-p", "trace_calls", f"--trace-calls={log}")
+    functions = [s for s in sample(e, tree, "s:Callable") if s["path"].startswith("src/")]
+    by_start = {(s["path"], s["line"]): s["key"] for s in functions}
+    observed: dict[str, set[tuple[str, int]]] = {}
+    for path, line, caller_path, caller_line in json.loads(log.read_text()):
+        if key := by_start.get((path, line)):
+            observed.setdefault(key, set()).update([(caller_path, caller_line)] if caller_path else [])
+    dead = {d["symbol"]["key"] for d in e.json(tree, "analyze", "dead-code", "--certain")["symbols"]}
+    complete, lacking = 0, 0
+    for s in functions:
+        answer = e.json(tree, "callers", s["key"])
+        if not answer["trailer"]["complete"]:
+            continue
+        complete += 1
+        callers = [r["symbol"] for r in answer["relations"]]
+        # Nested functions of one name share a symbol, whose span is that of the first.
+        sites = {(x["path"], x["line"]) for r in answer["relations"] for x in r["edge"]["sites"]}
+        if missing := [f"{path}:{line}" for path, line in sorted(observed.get(s["key"], set()) - sites) if not any(
+                c["path"] == path and c["line"] <= line <= c["end_line"] for c in callers)]:
+            lacking += 1
+            detail(f"{s['name']} ({s['path']}:{s['line']}) is also called at {missing[:3]}")
+    e.verdict(bool(observed) and not dead & observed.keys() and lacking <= MAX_LACKING * complete,
+              f"traced tests of {PYTHON_PACKAGE}: {len(observed)} functions ran, {len(dead & observed.keys())} of "
+              f"them certainly dead; {share(complete, len(functions))} complete, {share(lacking, complete)} "
+              "of those lack an observed caller")
 
 
 def break_function(tree: Path, s: Any) -> bool:
@@ -345,6 +436,7 @@ def sarif(e: Evaluation) -> None:
 
 PARTS: dict[str, Callable[[Evaluation], None]] = {
     "dead-code": dead_code, "breaking": breaking, "rename-go": rename_go, "rename-ts": rename_ts,
+    "rename-python": rename_python, "rename-java": rename_java, "trace-python": trace_python,
     "tests": tests, "sarif": sarif}
 
 

@@ -39,8 +39,15 @@ func (r *reporter) implicitCall(x event) {
 }
 
 // alternatives reports the members that the other types of a union have under a name. b is that of
-// the first type.
+// the first type. It also reports a function that stands in for an import.
 func (r *reporter) alternatives(x event, b value) {
+	if o := b.fallback; o != nil && o.kind == isFunc {
+		typ := graph.CallReference
+		if x.how == called {
+			typ = graph.Calls
+		}
+		r.furtherEdge(typ, o.sym, lang.ByAlternative, x.at)
+	}
 	if x.e.op != opMember || b.sym == nil {
 		return
 	}

@@ -99,6 +99,9 @@ func (v *evaluator) object(o *object) value {
 		if o.next != nil && (y.ref == rNone || y.ref == rForeign && !v.a.standard(y.path)) {
 			return v.object(o.next)
 		}
+		if o.next != nil {
+			y.fallback = o.next
+		}
 		return y
 	}
 	return x

@@ -234,13 +234,14 @@ const (
 
 // value is what a name stands for.
 type value struct {
-	t      types
-	ref    refKind
-	sym    *lang.Symbol
-	ev     lang.Evidence
-	name   string
-	path   string // foreign
-	object *object
-	class  *class
-	fn     *function
+	t        types
+	ref      refKind
+	sym      *lang.Symbol
+	ev       lang.Evidence
+	name     string
+	path     string // foreign
+	object   *object
+	class    *class
+	fn       *function
+	fallback *object // defined where the import that gives the value does not run
 }

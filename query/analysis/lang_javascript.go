@@ -85,7 +85,13 @@ func (*scriptRules) tiedNames(p *planner, n node) (out []node) {
 	if v.Has(graph.FlagStatic) {
 		return nil
 	}
-	// Fields and accessors override each other without an edge.
+	return p.inheritedNamesakes(n)
+}
+
+// inheritedNamesakes returns the members with the name of n in the types above and below its own.
+// Fields and accessors override each other without an edge.
+func (p *planner) inheritedNamesakes(n node) (out []node) {
+	v, parent := p.vertex[n], p.parent[n]
 	inherits := graph.NewEdgeSet(graph.Extends, graph.Implements)
 	for types, i := []node{parent}, 0; i < len(types); i++ {
 		out = append(out, p.membersNamed(types[i], v.Name)...)

@@ -12,13 +12,28 @@ var pythonLanguage = derive(generic, func(l *language) {
 	l.hashComments, l.resolved, l.reflective = true, true, true
 	l.keywordArguments, l.advisoryTypes = true, true
 	l.explicitReceiver, l.fixedConstructor = true, true
-	l.scopes = &pythonRules{}
+	rules := &pythonRules{}
+	l.scopes, l.renames = rules, rules
 	l.reserved = `False None True and as assert async await break class continue def del elif else
 		except finally for from global if import in is lambda nonlocal not or pass raise return try while
 		with yield`
 })
 
 type pythonRules struct{ genericRules }
+
+func (*pythonRules) tiedNames(p *planner, n node) []node {
+	if p.parent[n] == none || !isMemberKind(p.vertex[n].Kind) {
+		return nil
+	}
+	return p.inheritedNamesakes(n)
+}
+
+func (r *pythonRules) checkDefinition(p *planner, n node) {
+	if v := p.vertex[n]; strings.HasPrefix(v.Name, "__") && strings.HasSuffix(v.Name, "__") {
+		p.blockFixedName(v)
+	}
+	r.genericRules.checkDefinition(p, n)
+}
 
 // declaresAt knows assignments, loop variables, targets of as, and parameters.
 func (*pythonRules) declaresAt(x *fileScan, i int) bool {
@@ -40,7 +55,8 @@ func (r *pythonRules) classifyWord(x *fileScan, i int) (verdict, string) {
 		return related, "an overload or accessor"
 	case x.is(first, "from import"):
 		return x.pythonImport(first, i)
-	case keyword && s.Kind == graph.Field && x.at(x.open[i]-2) != "def":
+	case keyword && s.Kind == graph.Field && x.at(x.open[i]-2) != "def" &&
+		!strings.HasPrefix(s.Signature, "self."):
 		return uncertain, "a keyword argument, which may set the field"
 	case keyword, !x.selected(i) && x.shadowed[holder] && x.vertex[holder].Kind.Callable() &&
 		!isVariableKind(s.Kind):
@@ -53,6 +69,9 @@ func (r *pythonRules) classifyWord(x *fileScan, i int) (verdict, string) {
 func (x *fileScan) pythonImport(first, i int) (verdict, string) {
 	const imported = "an import of this name"
 	s, keyword := x.subject, first
+	if x.at(i-1) == "as" && x.at(i-2) == s.Name { // a as a marks a re-export
+		i -= 2
+	}
 	module := ""
 	for ; keyword < i && x.at(keyword) != "import"; keyword++ {
 		module += x.at(keyword + 1)
