@@ -16,6 +16,8 @@ var (
 	alchemyOne  = wordSet(`first one one_or_none scalar get`)
 	alchemyMany = wordSet(`filter filter_by where order_by limit offset join outerjoin options distinct
 		with_for_update`)
+	// injectors are the functions by which FastAPI is told to call their first argument.
+	injectors = wordSet(`Depends Security`)
 	// taskDispatchers are the methods by which Celery, RQ, Dramatiq and Django run a task.
 	taskDispatchers = wordSet(`delay delay_on_commit apply apply_async s si signature send
 		send_with_options enqueue`)

@@ -17,6 +17,9 @@ func (w *walker) seeArguments(call *expr, list int) {
 			arg, c = arg.x, w.t.Child(c, lang.FValue)
 		}
 		if k := w.t.Kind(c); k == lang.KIdentifier || k == lang.KAttribute {
+			if n == 1 && injectors[call.x.name] {
+				w.see(applied, arg, c)
+			}
 			w.see(given, &expr{op: opKeyword, x: arg, args: []*expr{call.x}}, c)
 		}
 	}

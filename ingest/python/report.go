@@ -16,7 +16,7 @@ const (
 	typed
 	derived // as a base class
 	implied // a method that the language calls
-	applied // as a decorator without arguments
+	applied // as a decorator without arguments, or as a dependency
 	given   // as an argument of a call: e is an opKeyword whose args hold the callee
 )
 

@@ -156,6 +156,7 @@ func rubyCall(w *walker, i int) value {
 		w.defineAt(i, i, i)
 		return value{}
 	}
+	rubyCallbacks(w, i)
 	return w.call(i, w.rule(w.t, i))
 }
 

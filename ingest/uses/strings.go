@@ -81,7 +81,7 @@ func (s *source) rubySymbol(i int) {
 	}
 	declares := strings.HasPrefix(s.at(first-1), "attr_") ||
 		s.is(first-1, "private", "protected", "public", "module_function", "private_class_method")
-	if !declares && !s.isData(i) {
+	if !declares && !s.isData(i) && !s.resolved[s.start(i)] {
 		s.name(usage.InString, s.at(i), s.start(i))
 	}
 }
