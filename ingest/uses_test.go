@@ -28,6 +28,10 @@ func TestUses(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("archives: %v, %v", files, err)
 	}
+	for name := range analyzersOfBuild() {
+		more, _ := filepath.Glob("testdata/uses/full/" + name + ".txt") // the pattern is valid
+		files = append(files, more...)
+	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 			data, err := os.ReadFile(file)

@@ -41,7 +41,8 @@ func ingestTree(ctx context.Context, dir string, dropReceivers bool) (*facts, er
 		return nil, fmt.Errorf("%s: ingest found no definition", dir)
 	}
 	f.revision = query.Revision{Repo: 1, Name: p.Name, Skipped: uint64(report.SkippedCode),
-		Partial: uint64(report.PartialAll), GapFamilies: report.GapFamilies}
+		Partial: uint64(report.PartialAll), GapFamilies: report.GapFamilies,
+		TemplateFamilies: report.GapFamilies &^ report.Unrecorded}
 	return f, nil
 }
 

@@ -119,7 +119,7 @@ func (s *source) head(v *graph.Vertex, first int, overrides bool) {
 			next = s.after(i)
 		case strings.EqualFold(text, "override") && !overrides:
 			s.symbol(usage.Hook, v.ID, s.start(i))
-		case text == "fixture" && !strings.Contains(s.src[s.start(i):s.tokens[next-1].end], "autouse"):
+		case text == "fixture" && !s.hasKeyword(name+1, "autouse", "name"):
 			s.symbol(usage.Fixture, v.ID, s.start(i))
 		case !inertDecorators[text] || s.at(name+1) == "(" && s.at(s.after(name+1)) == "," &&
 			s.attributes != "@":
@@ -127,6 +127,16 @@ func (s *source) head(v *graph.Vertex, first int, overrides bool) {
 		}
 		i = next
 	}
+}
+
+// hasKeyword reports whether the arguments that open at a token have one of some keywords.
+func (s *source) hasKeyword(open int, keywords ...string) bool {
+	for i := open + 1; s.at(open) == "(" && i < s.after(open); i = s.after(i) {
+		if s.is(i, keywords...) && s.at(i+1) == "=" {
+			return true
+		}
+	}
+	return false
 }
 
 // decoratorAt returns the last name of the decorator that starts at token i, and the token after

@@ -78,6 +78,11 @@ func (f *Finder) basesOf(ctx context.Context, v *graph.Vertex) (out []Base, err 
 			add(members, false)
 		}
 	}
+	if slices.ContainsFunc(owners, func(id graph.VertexID) bool {
+		return f.vertices[id].Kind == graph.Interface || f.vertices[id].Kind == graph.TypeAlias
+	}) {
+		return out, nil // it implements nothing
+	}
 	for _, e := range f.record.edges[usage.OfInterfaceMember(v.Repo, v.Name)] {
 		o := f.origin(&e)
 		id, ok := graph.ParseVertexID(o.Path)
