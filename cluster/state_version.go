@@ -43,6 +43,8 @@ const (
 	VersionKeyHolders = Version3
 	// VersionUses marks the revisions that have the record of uses.
 	VersionUses = Version3
+	// VersionEarlyFlush lets a split or merge flush its sources before it holds writes.
+	VersionEarlyFlush = Version3
 
 	// LatestVersion is the newest version that this program supports.
 	LatestVersion = Version3

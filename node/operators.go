@@ -104,6 +104,11 @@ func (n *Node) carryStepHere(ctx context.Context, req *peerv1.CarryStepRequest) 
 		}
 		return &peerv1.CarryStepResponse{}, n.txns.Drain(ctx, o.Sources())
 	}
+	if req.GetStep() == string(cluster.StepCheck) && !req.GetReshard() {
+		if o, err := current(ctx); err == nil && o.Reshards() { // also asked of every node
+			return &peerv1.CarryStepResponse{}, n.groups.Flush(o.Sources())
+		}
+	}
 	r := n.groups.Get(req.GetShardId())
 	if r == nil || r.LeaderTerm() == 0 {
 		return nil, n.notLeader("node.CarryStep", r)

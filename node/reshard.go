@@ -56,6 +56,12 @@ func (f forTxns) Held(shards []uint64) <-chan struct{} {
 		close(now)
 		return now
 	}
+	return cutover(state, shards...)
+}
+
+// cutover returns nil unless a split or merge holds the writes of one of the shards. Then the
+// channel is closed when that may have ended.
+func cutover(state *cluster.Snapshot, shards ...uint64) <-chan struct{} {
 	open, _ := state.Operators()
 	for _, o := range open {
 		if o.HoldsWrites() && slices.ContainsFunc(shards, o.Occupies) {

@@ -107,11 +107,16 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 		if hint != "" {
 			continue
 		}
+		state := n.meta.state.Snapshot()
+		if state.Map().Shard(id) == nil && id != cluster.MetaShard { // writes wait for its first leader
+			pause = retryPause
+		}
 		select {
 		case <-ctx.Done():
 			return graph.Errorf("node.route", graph.KindUnavailable,
 				"%s has no reachable leader: %w", groupName(id), err).
 				WithRemedy("try again; `cgctl shard list` shows the leaders")
+		case <-cutover(state, id):
 		case <-time.After(pause/2 + rand.N(pause/2)):
 		}
 		pause = min(2*pause, longRetryPause)

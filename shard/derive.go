@@ -53,7 +53,7 @@ func Derive(ctx context.Context, dir string, opts Options, sources ...Source) er
 		if _, err := d.sources[0].Shard.Checkpoint(tmp); err != nil {
 			return err
 		}
-		return editStaged(tmp, &opts, func(db *pebble.DB, st *state) error {
+		return editStaged(tmp, &opts, loadSummary, func(db *pebble.DB, st *state) error {
 			return d.rewrite(ctx, db, st)
 		})
 	})
@@ -120,7 +120,7 @@ func (d *derivation) absorb(ctx context.Context, db *pebble.DB, st *state, src S
 	}
 	snap := cur.db.NewSnapshot()
 	defer func() { err = errors.Join(err, snap.Close(), cur.release()) }()
-	other, err := loadState(snap)
+	other, err := loadSummary(snap)
 	if err = cmp.Or(err, src.check(other)); err != nil {
 		return err
 	}

@@ -124,7 +124,7 @@ func (s *Shard) stage(name string, put func(dir string) error) (err error) {
 
 // adopt makes a staged store this replica's.
 func adopt(dir string, opts *Options, index uint64) error {
-	return editStaged(dir, opts, func(db *pebble.DB, st *state) error {
+	return editStaged(dir, opts, loadState, func(db *pebble.DB, st *state) error {
 		if st.desc.ID != opts.ID {
 			return errorf("Install", graph.KindInvalid, "the snapshot is of shard %d, not %d",
 				st.desc.ID, opts.ID)
@@ -135,17 +135,20 @@ func adopt(dir string, opts *Options, index uint64) error {
 }
 
 // editStaged opens a staged store, lets edit change it, and flushes it.
-func editStaged(dir string, opts *Options, edit func(*pebble.DB, *state) error) error {
+func editStaged(dir string, opts *Options, load func(pebble.Reader) (*state, error),
+	edit func(*pebble.DB, *state) error) error {
 	// What is wrong with it must not end the process, and its blocks not enter the cache.
 	own := *opts
 	own.Shared = nil
 	own.OnFatal = func(err error) { opts.Logger.Error("staged store failed", "err", err) }
 	own.OnCorrupt = own.OnFatal
-	db, err := disk.Open(dir, own.store())
+	brief := own.store()
+	brief.Brief = true
+	db, err := disk.Open(dir, brief)
 	if err != nil {
 		return errorf("Install", graph.KindCorrupt, "shard %d: staged store: %w", opts.ID, err)
 	}
-	st, err := loadState(db)
+	st, err := load(db)
 	switch {
 	case err != nil:
 	case st == nil:

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"bytes"
 	"encoding/binary"
 	"iter"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/shard/disk"
 	"github.com/codegraphdb/codegraph/shard/mvcc"
 )
 
@@ -81,7 +83,12 @@ func (st *state) total() (rows int64, d Digest) {
 }
 
 // loadState reads the shard's own rows; a store without format is new and gives nil.
-func loadState(db pebble.Reader) (*state, error) {
+func loadState(db pebble.Reader) (*state, error) { return readState(db, true) }
+
+// loadSummary is loadState without the counters of the slots, of which there may be 65,536.
+func loadSummary(db pebble.Reader) (*state, error) { return readState(db, false) }
+
+func readState(db pebble.Reader, withSlots bool) (*state, error) {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{graph.RowMeta},
 		UpperBound: []byte{graph.RowMeta + 1}})
 	if err != nil {
@@ -89,6 +96,10 @@ func loadState(db pebble.Reader) (*state, error) {
 	}
 	st, fresh := newState(), true
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		skip := !withSlots && bytes.HasPrefix(it.Key(), prefixSlot)
+		if skip && !it.SeekGE(disk.Successor(prefixSlot)) {
+			break
+		}
 		var v []byte
 		if v, err = it.ValueAndErr(); err != nil {
 			break
@@ -106,15 +117,19 @@ func loadState(db pebble.Reader) (*state, error) {
 	return st, nil
 }
 
+// valueLengths has the lengths of the shard's own rows, where they are fixed.
+var valueLengths = [256]int{'a': 16, 'b': 8, 'f': 1, 'n': 8, 'o': 8, 's': 24, 'z': 8}
+
 // load takes in one row.
 func (st *state) load(key, v []byte) error {
-	bad := errorf("Open", graph.KindCorrupt, "row %q of the shard's state is malformed", key)
-	if len(key) < 2 {
-		return bad
+	bad := func() error {
+		return errorf("Open", graph.KindCorrupt, "row %q of the shard's state is malformed", key)
 	}
-	want := map[byte]int{'a': 16, 'b': 8, 'f': 1, 'n': 8, 'o': 8, 's': 24, 'z': 8}[key[1]]
-	if want != 0 && len(v) != want {
-		return bad
+	if len(key) < 2 {
+		return bad()
+	}
+	if want := valueLengths[key[1]]; want != 0 && len(v) != want {
+		return bad()
 	}
 	var err error
 	switch key[1] {
@@ -134,17 +149,17 @@ func (st *state) load(key, v []byte) error {
 		}
 		var ok bool
 		if st.gc, ok = mvcc.Decode(v); !ok {
-			return bad
+			return bad()
 		}
 	case 'i':
 		if len(key) != 10 {
-			return bad
+			return bad()
 		}
 		id := graph.Timestamp(binary.BigEndian.Uint64(key[2:]))
 		st.imports[id], err = decodeImport(v)
 	case 'k':
 		if len(v)%9 != 0 {
-			return bad
+			return bad()
 		}
 		st.kinds = decodeKinds(v)
 	case 'n':
@@ -155,16 +170,16 @@ func (st *state) load(key, v []byte) error {
 		st.frozen = binary.BigEndian.Uint64(v)
 	case 's':
 		if len(key) != 4 {
-			return bad
+			return bad()
 		}
 		st.slots[graph.Slot(binary.BigEndian.Uint16(key[2:]))] = decodeSlot(v)
 	case 't':
 		if len(key) != 2+txnLen {
-			return bad
+			return bad()
 		}
 		st.pending[graph.TxnID(key[2:])], err = graph.DecodeTxnRecord(v)
 	default:
-		return bad
+		return bad()
 	}
 	return err
 }

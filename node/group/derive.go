@@ -125,6 +125,19 @@ func (g *Set) writeBaseSnapshot(d cluster.Descriptor) (err error) {
 	return sink.Close()
 }
 
+// Flush writes this node's replicas of some shards to tables, which deriving from them would
+// otherwise have to do while writes wait.
+func (g *Set) Flush(shards []uint64) error {
+	for _, id := range shards {
+		if r := g.Get(id); r != nil {
+			if _, err := r.state.Flush(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // trim frees the space of the rows that a split gave to the other half.
 func (r *Replica) trim() {
 	defer r.done.Done()

@@ -37,6 +37,7 @@ type Cluster interface {
 	// CarryIn has the leader of a source or target do the step of a split or merge.
 	CarryIn(ctx context.Context, o *cluster.Operator, shard uint64) (*peerv1.CarryStepResponse, error)
 	// Drain gives all nodes a moment to finish their transactions on an operator's sources.
+	// At the check step, they flush those sources instead.
 	Drain(ctx context.Context, o *cluster.Operator)
 }
 

@@ -97,6 +97,9 @@ func (d *Driver) reshardStep(ctx context.Context, state *cluster.Snapshot, o *cl
 		if err := state.ReshardDelay(o); err != nil {
 			return err
 		}
+		if state.Version() >= cluster.VersionEarlyFlush {
+			d.node.Drain(ctx, o)
+		}
 	case cluster.StepDrain:
 		d.node.Drain(ctx, o)
 	case cluster.StepBuild:

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"log/slog"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -30,6 +31,9 @@ type Options struct {
 	OnFatal func(error)
 	// OnCorrupt is called once for damage met by whomever. It must not wait.
 	OnCorrupt func(error)
+	// Brief is for a store that is edited and closed again. It starts no compactions, which closing
+	// would wait for.
+	Brief bool
 }
 
 // engine returns the engine's options for a store in dir.
@@ -44,6 +48,10 @@ func (o *Options) engine(dir string, disk vfs.FS) *pebble.Options {
 	if o.Shared != nil {
 		p.Cache, p.FileCache = o.Shared.cache, o.Shared.files
 		p.Experimental.CompactionScheduler = o.Shared.compactions.store()
+	}
+	if o.Brief {
+		p.DisableAutomaticCompactions, p.DisableTableStats = true, true
+		p.L0StopWritesThreshold = math.MaxInt32
 	}
 	for i := range p.Levels {
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBits)
