@@ -116,6 +116,8 @@ func Decide(v BootstrapView) Action {
 	case len(v.Join.Silent) > 0:
 		return wait("no answer from %s, which may belong to an existing cluster; a new one starts "+
 			"only when every --join address has answered", strings.Join(v.Join.Silent, ", "))
+	case v.Join.Listening:
+		return wait("--join names only this node; waiting briefly for members of an existing cluster")
 	case v.Self.Expect == 1 && v.Join.OnlySelf: // the others name this node, and will join it
 		return v.asUnfounded(nil)
 	}

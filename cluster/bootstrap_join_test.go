@@ -23,6 +23,8 @@ func TestBootstrapWaitsForJoinAddresses(t *testing.T) {
 			ActionSavePledge},
 		"that node, wiped and found by its cluster": {1, []Peer{peer("b", "old", 1)},
 			JoinState{OnlySelf: true}, ActionJoin},
+		"that node, before its cluster can have found it": {1, nil,
+			JoinState{OnlySelf: true, Listening: true}, ActionWait},
 		"one of the others": {1, []Peer{peer("b", "", 1)}, JoinState{}, ActionRefuse},
 	} {
 		got := Decide(BootstrapView{Self: Self{ID: "a", PeerAddr: "a:1", Name: "c", Expect: c.expect},

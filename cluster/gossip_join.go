@@ -13,12 +13,19 @@ type JoinState struct {
 	Silent []string
 	// OnlySelf is true if there are join addresses and all of them are this node's.
 	OnlySelf bool
+	// Listening is true for the first rounds of OnlySelf. The other members of an existing cluster
+	// name this node, and contact it within that time.
+	Listening bool
 }
+
+// listeningRounds outlasts the ten rounds after which a member contacts its join addresses again.
+const listeningRounds = 15
 
 // joinAttempt is the result of contacting every join address once.
 type joinAttempt struct {
 	JoinState
 	answered []string // resolved addresses
+	rounds   int      // in a row with OnlySelf
 }
 
 // BootstrapPeers returns the known nodes together with the state of the join addresses. An address
@@ -32,7 +39,8 @@ func (g *Gossip) BootstrapPeers() ([]Peer, JoinState) {
 		peers = append(peers, m.Peer())
 		alive[m.Addr] = alive[m.Addr] || m.Alive()
 	}
-	state := JoinState{Silent: slices.Clone(g.join.Silent), OnlySelf: g.join.OnlySelf}
+	state := JoinState{Silent: slices.Clone(g.join.Silent), OnlySelf: g.join.OnlySelf,
+		Listening: g.join.OnlySelf && g.join.rounds <= listeningRounds}
 	for _, addr := range g.join.answered {
 		if isAlive, known := alive[addr]; known && !isAlive {
 			state.Silent = append(state.Silent, addr)
@@ -75,6 +83,9 @@ func (g *Gossip) joinEach(ctx context.Context) (reached int, last error) {
 		}
 	}
 	g.mu.Lock()
+	if state.OnlySelf {
+		state.rounds = g.join.rounds + 1
+	}
 	g.join = state
 	g.mu.Unlock()
 	select {

@@ -37,3 +37,24 @@ func TestAddedNodeDoesNotBootstrap(t *testing.T) {
 	first = first.again()
 	wantJoined(late)
 }
+
+// The first pod of such a chart names only itself, and may lose its volume.
+func TestWipedFirstNodeDoesNotBootstrap(t *testing.T) {
+	t.Parallel()
+	nodes := three(t)
+	wiped, rest := nodes[0], nodes[1:]
+	cluster, addr := wiped.clusterID(), gossipAddrs(wiped)
+	for i := range rest {
+		rest[i].crash()
+		rest[i] = rest[i].again(addr...)
+	}
+	ready(t, rest...)
+	wiped.crash()
+	o := testOptions(t, "new")
+	o.Join, o.ListenGossip = addr, addr[0]
+	back := launch(t, o)
+	eventually.True(t, "the node belongs to a cluster", func() bool { return back.clusterID() != "" })
+	if back.clusterID() != cluster {
+		t.Fatal("the wiped node started a cluster of its own")
+	}
+}

@@ -35,8 +35,10 @@ func (c *Cluster) Args(i int) []string {
 	}
 	args := []string{"start", "--data-dir", c.DataDir(i), "--cluster-name", c.state.Name,
 		"--listen-client", n.Client, "--listen-peer", n.Peer, "--listen-gossip", n.Gossip,
-		"--listen-ops", n.Ops, "--join", strings.Join(join, ","),
-		"--bootstrap-expect", strconv.Itoa(len(c.state.Nodes))}
+		"--listen-ops", n.Ops, "--bootstrap-expect", strconv.Itoa(len(c.state.Nodes))}
+	if len(join) > 1 { // a node that names only itself waits for other members before it bootstraps
+		args = append(args, "--join", strings.Join(join, ","))
+	}
 	if c.state.TLS {
 		args = append(args, "--tls-cert", filepath.Join(c.nodeDir(i), "node.pem"),
 			"--tls-key", filepath.Join(c.nodeDir(i), "node.key"), "--tls-ca", c.CA())
