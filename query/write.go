@@ -3,7 +3,9 @@ package query
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -62,7 +64,7 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 		Procedures: c.procedure, Profile: profile, OnBound: func(err error) error { return err },
 		Sink: out.sink(c.r)})
 	if err != nil {
-		return nil, err
+		return nil, withWriteRemedy(err)
 	}
 	out.Part, out.Changes = d.Part()
 	if err := e.admit(ctx, out.Part); err != nil {
@@ -72,6 +74,15 @@ func (e *Env) Write(ctx context.Context, id graph.TxnID, text string, params map
 	out.Trailer = c.end("")
 	out.Trailer.Warnings, out.Trailer.Profile = warnings, profiled(q, profile)
 	return out, nil
+}
+
+// withWriteRemedy replaces the advice to accept a partial result, which a write cannot have.
+func withWriteRemedy(err error) error {
+	var limit *graph.Error
+	if errors.As(err, &limit) && strings.Contains(limit.Remedy, "--allow-partial") {
+		limit.Remedy = "nothing was written; write fewer rows in one statement, or index what it matches"
+	}
+	return err
 }
 
 // sink keeps the rows until the commit, and charges them to r.

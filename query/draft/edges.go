@@ -54,7 +54,7 @@ func (d *Draft) holdEdges(ctx context.Context, list []Edge) error {
 	}
 	slices.SortFunc(from, func(a, b graph.VertexID) int { return slices.Compare(a[:], b[:]) })
 	from = slices.Compact(from)
-	found, err := d.src.Expand(ctx, from, &graph.ExpandSpec{Out: true, Only: to})
+	found, err := d.expandSource(ctx, from, &graph.ExpandSpec{Out: true, Only: to})
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/codegraphdb/codegraph/query/read"
 )
 
-// keyedExpandStep is the expandStep of a MERGE that compares properties of the edge or its far end.
+// keyedExpandStep is an expandStep of a write that compares properties of the edge or its far end.
 // For a vertex that many rows start from, it keeps the edges in a table by those properties, so
 // that a row costs the same however many edges the vertex has. The filter after it decides.
 type keyedExpandStep struct {
@@ -58,30 +58,25 @@ func newKeyedExpandStep(f flow, op *plan.Expand) *keyedExpandStep {
 }
 
 func (s *keyedExpandStep) push(b batch) error {
-	if b.n != 1 || s.x.r.Draft == nil {
-		return s.expandStep.push(b)
-	}
-	if err := s.x.prepare(b, s.need); err != nil {
-		return err
-	}
-	w, spec := b.row(0), edgesOf(s.op)
-	values, err := s.x.evalAll(s.by, w)
-	key, keyed := hashKey(values...)
-	var ends edgeEnds
-	ends.from, _ = read.VertexOf(w[s.op.From.N])
-	if s.op.Into {
-		ends.to, _ = read.VertexOf(w[s.op.To.N])
-	}
-	if err != nil || !keyed || ends.from == nil || s.op.Into && ends.to == nil {
+	ends, ok := s.commonEnds(b)
+	if !ok || s.x.r.Draft == nil {
 		return s.expandStep.push(b)
 	}
 	t, err := s.table(ends)
 	if err != nil {
 		return err
 	}
-	if t.asked++; t.asked <= fewLookups {
+	if t.asked += b.n; t.asked <= fewLookups {
 		return s.expandStep.push(b)
 	}
+	if err := s.x.prepare(b, s.need); err != nil {
+		return err
+	}
+	keys, ok := s.keys(b)
+	if !ok {
+		return s.expandStep.push(b)
+	}
+	spec := edgesOf(s.op)
 	if s.op.Into {
 		spec.Only = []graph.VertexID{ends.to.ID}
 	}
@@ -93,10 +88,41 @@ func (s *keyedExpandStep) push(b batch) error {
 	} else {
 		s.begin(b, s.op.To, s.op.Edge)
 	}
-	if err := s.follow(0, t.from, s.current(t.from, t.byKey[key])); err != nil {
-		return err
+	for i, key := range keys {
+		if err := s.follow(i, t.from, s.current(t.from, t.byKey[key])); err != nil {
+			return err
+		}
 	}
 	return s.flush()
+}
+
+// commonEnds returns the ends that all rows of a batch have, if they do.
+func (s *keyedExpandStep) commonEnds(b batch) (ends edgeEnds, ok bool) {
+	only := func(slot *plan.Slot) *read.Vertex {
+		if groups, vs := bySource(b.of(slot)); len(vs) == 1 && len(groups[0]) == b.n {
+			return vs[0]
+		}
+		return nil
+	}
+	if ends.from = only(s.op.From); s.op.Into {
+		ends.to = only(s.op.To)
+	}
+	return ends, ends.from != nil && (ends.to != nil || !s.op.Into)
+}
+
+// keys returns the key of each row. It is not ok if one fails or cannot be stored.
+func (s *keyedExpandStep) keys(b batch) (keys []string, ok bool) {
+	defer s.x.r.Discard(s.x.r.Computed())
+	w := make(row, s.x.width)
+	for i := range b.n {
+		values, err := s.x.evalAll(s.by, b.load(w, i))
+		key, ok := hashKey(values...)
+		if err != nil || !ok {
+			return nil, false
+		}
+		keys = append(keys, key)
+	}
+	return keys, true
 }
 
 func (s *keyedExpandStep) table(ends edgeEnds) (*edgeTable, error) {

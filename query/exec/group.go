@@ -169,6 +169,31 @@ func (s *aggregateStep) missing() {
 	}
 }
 
+// rowsBytes is rowBytes of rows that follow another one, which may be nil. A list that a row shares
+// with the one before it counts once.
+func rowsBytes(before row, rows []row) (n int64) {
+	var own row
+	for _, w := range rows {
+		own = append(own[:0], w...)
+		for i := range min(len(before), len(own)) {
+			a, _ := before[i].([]any)
+			if b, _ := own[i].([]any); len(b) > 0 && len(a) == len(b) && &a[0] == &b[0] {
+				own[i] = nil
+			}
+		}
+		n, before = n+rowBytes(own), w
+	}
+	return n
+}
+
+// lastRow returns the last of rows, or nil.
+func lastRow(rows []row) row {
+	if len(rows) == 0 {
+		return nil
+	}
+	return rows[len(rows)-1]
+}
+
 // rowBytes is about how much memory a row takes.
 func rowBytes(w row) int64 {
 	n := int64(len(w))*16 + 24

@@ -65,6 +65,9 @@ func (s *joinStep) probe(w row) ([]any, error) {
 	if err := s.build(w); err != nil {
 		return nil, err
 	}
+	if s.op.Join[0].Many {
+		return s.probeList(w)
+	}
 	key, ok, err := s.key(s.row, w)
 	switch {
 	case err != nil:
@@ -77,6 +80,27 @@ func (s *joinStep) probe(w row) ([]any, error) {
 		return s.table[key], nil
 	}
 	return slices.Concat(s.table[key], s.unkeyed), nil
+}
+
+// probeList is probe for a row that gives a list of keys.
+func (s *joinStep) probeList(w row) ([]any, error) {
+	defer s.x.r.Discard(s.x.r.Computed())
+	values, err := s.x.values(s.row[0], w, true)
+	if mistake := (*value.Error)(nil); errors.As(err, &mistake) {
+		return s.stillMatching(s.all)
+	}
+	if err != nil {
+		return nil, err
+	}
+	found, seen := slices.Clone(s.unkeyed), map[any]bool{}
+	for _, key := range values {
+		for _, v := range s.table[value.Key(key)] {
+			if !seen[v] { // a vertex that was changed may be listed under two keys
+				seen[v], found = true, append(found, v)
+			}
+		}
+	}
+	return s.stillMatching(found)
 }
 
 // key is empty for values with a null, which equal nothing. It is not ok if an expression fails.

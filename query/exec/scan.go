@@ -21,8 +21,7 @@ type scanStep struct {
 
 	byShard bool // it is the scan of an Exchange
 	asked   bool
-	cached  map[string][]*read.Vertex
-	at      int // Reader.writes when they were found
+	cached  map[string]*cachedScan
 	missed  map[string]*unindexed
 	lookups int // values that were looked up
 }
@@ -282,38 +281,6 @@ func (s *scanStep) byValue(spec *graph.ScanSpec, values []any,
 		return err
 	}
 	return emit(vs)
-}
-
-func (s *scanStep) fromCache(spec *graph.ScanSpec, emit func([]*read.Vertex) error) error {
-	if s.at != s.x.r.Writes {
-		s.at, s.cached = s.x.r.Writes, nil
-	}
-	key := string(graph.AppendScanSpec(nil, spec))
-	vs, ok := s.cached[key]
-	if !ok {
-		err := s.scan(spec, nil, func(batch []*read.Vertex) error {
-			vs = append(vs, batch...)
-			return s.x.r.Charge(int64(len(batch)) * 8)
-		})
-		if err != nil {
-			return err
-		}
-		if s.cached == nil {
-			s.cached = map[string][]*read.Vertex{}
-		}
-		s.cached[key] = vs
-	} else if err := s.x.noteScans([]graph.ScanSpec{*spec}); err != nil {
-		return err
-	}
-	for part := range slices.Chunk(vs, read.BatchRows) {
-		if err := s.x.r.Fetch(s.x.ctx, part, false); err != nil {
-			return err
-		}
-		if err := emit(part); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // countStep counts without reading.

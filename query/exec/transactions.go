@@ -50,9 +50,7 @@ func (s *transactionsStep) push(b batch) error {
 
 func (s *transactionsStep) hold(rows []row) error {
 	before := s.held
-	for _, w := range rows {
-		s.held += rowBytes(w)
-	}
+	s.held += rowsBytes(nil, rows)
 	return s.x.r.Charge(s.held - before)
 }
 

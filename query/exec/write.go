@@ -40,10 +40,7 @@ type gateStep struct {
 
 func (s *gateStep) push(b batch) error {
 	rows := b.rows()
-	var charge int64
-	for _, w := range rows {
-		charge += rowBytes(w)
-	}
+	charge := rowsBytes(lastRow(s.waits), rows)
 	s.waits, s.held = append(s.waits, rows...), s.held+charge
 	return s.x.r.Charge(charge)
 }

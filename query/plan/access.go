@@ -35,7 +35,10 @@ func (m *matchPlan) access(v *patVertex) access {
 		return keyed
 	}
 	if scan, ok := best.op.(*LabelScan); ok {
-		if scan.Join = m.joinKeys(v); len(scan.Join) > 0 {
+		if scan.Join = m.joinKeys(v); scan.Join == nil {
+			scan.Join = m.memberKey(v)
+		}
+		if len(scan.Join) > 0 {
 			best.cost = min(best.cost, costName)
 		}
 	}
@@ -73,16 +76,35 @@ func (m *matchPlan) joinKeys(v *patVertex) (keys []JoinKey) {
 		if c.used || len(c.pending) > 0 || !ok || e.Op != ast.Eq {
 			continue
 		}
-		for _, k := range []JoinKey{{e.L, e.R}, {e.R, e.L}} {
-			own, other := slotSet{}, slotSet{}
-			own.uses(k.Own)
-			other.uses(k.Row)
-			if len(own) == 1 && own[v.slot.N] && len(other) > 0 && other.within(m.bound) {
+		for _, k := range []JoinKey{{Own: e.L, Row: e.R}, {Own: e.R, Row: e.L}} {
+			if m.joins(v, k) {
 				keys = append(keys, k)
 			}
 		}
 	}
 	return keys
+}
+
+// memberKey returns a condition that looks for something of v in a list of the rows, if there is
+// one. It is for statements that write, whose scans cannot run on the shards.
+func (m *matchPlan) memberKey(v *patVertex) []JoinKey {
+	for _, c := range m.conds {
+		e, ok := c.expr.(*Binary)
+		if !m.writing || c.used || len(c.pending) > 0 || !ok || e.Op != ast.MemberOf {
+			continue
+		}
+		if k := (JoinKey{Own: e.L, Row: e.R, Many: true}); m.joins(v, k) {
+			return []JoinKey{k}
+		}
+	}
+	return nil
+}
+
+func (m *matchPlan) joins(v *patVertex, k JoinKey) bool {
+	own, other := slotSet{}, slotSet{}
+	own.uses(k.Own)
+	other.uses(k.Row)
+	return len(own) == 1 && own[v.slot.N] && len(other) > 0 && other.within(m.bound)
 }
 
 // kindCost is about how many vertices of a kind there are among a million.

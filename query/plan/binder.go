@@ -53,6 +53,7 @@ func (s *scope) boundSlots() slotSet {
 
 // shared is what the binders of a query share.
 type shared struct {
+	writing bool // the statement writes somewhere
 	text    string
 	options *Options
 	width   int // slots of the rows of this part

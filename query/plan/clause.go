@@ -43,7 +43,7 @@ func Make(stmt *ast.Statement, o Options) (q *Query, err error) {
 	q = &Query{Columns: info.Columns, Distinct: len(stmt.Parts) > 1 && !stmt.UnionAll,
 		Explain: stmt.Mode == ast.Explain, Profile: stmt.Mode == ast.Profile, Writes: info.Writes,
 		Batches: info.Batches}
-	s := &shared{text: stmt.Text, options: &o, spared: map[*Slot]int{}}
+	s := &shared{text: stmt.Text, options: &o, spared: map[*Slot]int{}, writing: info.Writes}
 	if o.Statistics != nil && !o.Plain {
 		s.known = newEstimator(o.Statistics)
 	}

@@ -120,7 +120,7 @@ func (k *KeyLookup) text() string {
 	return text
 }
 
-// keyExpansions gives the expansions of a MERGE the equalities that follow them.
+// keyExpansions gives the expansions of a pattern the equalities that follow them.
 func keyExpansions(ops []Op) {
 	var last *Expand
 	for _, op := range ops {
@@ -135,7 +135,10 @@ func keyExpansions(ops []Op) {
 				continue
 			}
 			p, ok := eq.L.(*Prop)
-			if ok && (p.Of == Expr(last.Edge) || p.Of == Expr(last.To) && !last.Into) {
+			by := slotSet{}
+			by.uses(eq.R)
+			known := len(by) > 0 && !by[last.To.N] && (last.Edge == nil || !by[last.Edge.N])
+			if ok && known && (p.Of == Expr(last.Edge) || p.Of == Expr(last.To) && !last.Into) {
 				last.Keys = append(last.Keys, ExpandKey{p.Of == Expr(last.Edge), p.Key, eq.R})
 			}
 		}

@@ -77,7 +77,10 @@ type LabelScan struct {
 }
 
 // JoinKey is an equality between something of the scanned vertex and something of the row.
-type JoinKey struct{ Own, Row Expr }
+type JoinKey struct {
+	Own, Row Expr
+	Many     bool // Row gives a list that must have Own; then it is the only key
+}
 
 // CountScan counts what LabelScan would find.
 type CountScan struct {
@@ -113,7 +116,7 @@ type Expand struct {
 	Reverse  bool // the pattern reads from To to From: turn the list of edges round
 	// For, if there are any, take properties of To, which is all that is read of it.
 	For []Assign
-	// Keys are set in MERGE. The filter after the step compares them.
+	// Keys are set in statements that write. The filter after the step compares them.
 	Keys []ExpandKey
 }
 

@@ -79,6 +79,9 @@ func (b *binder) match(paths []ast.Path, where ast.Expr) ([]Op, []*Slot) {
 	m := b.newMatch(paths)
 	m.addWhere(where)
 	m.run()
+	if b.writing && !b.options.Plain {
+		keyExpansions(m.ops)
+	}
 	return m.ops, m.fresh
 }
 

@@ -245,7 +245,11 @@ func (op *LabelScan) what() string {
 	}
 	var keys []Expr
 	for _, k := range op.Join {
-		keys = append(keys, &Binary{ast.Eq, k.Own, k.Row})
+		if k.Many {
+			keys = append(keys, &Binary{ast.MemberOf, k.Own, k.Row})
+		} else {
+			keys = append(keys, &Binary{ast.Eq, k.Own, k.Row})
+		}
 	}
 	return "hash join " + element(op.To, op.Labels) + " on " + texts(keys, " AND ")
 }

@@ -172,9 +172,6 @@ func (b *binder) merge(c *ast.Merge) Op {
 		b.merging = true
 		ops, _ := inner.match([]ast.Path{c.Path}, nil)
 		b.merging = false
-		if !b.options.Plain {
-			keyExpansions(ops)
-		}
 		op.Body = &Body{Parts: [][]Op{ops}, Row: inner.row}
 	})
 	op.Create = b.create([]ast.Path{c.Path}, there)
