@@ -142,6 +142,10 @@ func TestLastAdmin(t *testing.T) {
 	warns("last admin is gone")(n.db.RevokeTokenWithWarnings(n.as(brief.GetSecret()),
 		brief.GetSecret()))
 	warns("last admin is gone")(status())
+	p, err := n.db.Placement(n.as(monitor))
+	if !strings.Contains(fmt.Sprint(p.GetProblems()), "admin") {
+		t.Errorf("doctor finds %v, %v", p.GetProblems(), err)
+	}
 
 	restart := func(file string) {
 		n.stop()

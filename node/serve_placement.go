@@ -10,6 +10,7 @@ import (
 	adminv1 "github.com/codegraphdb/codegraph/api/codegraph/admin/v1"
 	"github.com/codegraphdb/codegraph/cluster"
 	"github.com/codegraphdb/codegraph/graph"
+	"github.com/codegraphdb/codegraph/node/auth"
 	"github.com/codegraphdb/codegraph/node/rebalance"
 )
 
@@ -29,7 +30,13 @@ func (s *placementServer) GetPlacement(ctx context.Context, _ *adminv1.GetPlacem
 	out := s.report(ctx, s.node.settledSurvey(ctx))
 	problems, warnings := diagnosis()
 	out.Problems = append(problems, out.Problems...)
-	out.Warnings = append(s.node.securityWarnings(), warnings...)
+	for _, warning := range append(s.node.securityWarnings(), warnings...) {
+		if text, remedy, ok := auth.SplitLockout(warning); ok {
+			out.Problems = append(out.Problems, &adminv1.Problem{Text: text, Remedy: remedy})
+		} else {
+			out.Warnings = append(out.Warnings, warning)
+		}
+	}
 	if out.Stale = stale != nil; out.Stale {
 		out.Problems = append(out.Problems, &adminv1.Problem{
 			Text:   "node " + s.node.id() + " cannot reach the meta leader; its report may be out of date",

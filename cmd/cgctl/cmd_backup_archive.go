@@ -88,10 +88,10 @@ func summarize(m *backup.Manifest) backupSummary {
 }
 
 func backupTable(backups ...backupSummary) *table {
-	t := newTable("BACKUP", "TIME", "REPOS", "LAYERS", "SIZE", "ADDED").numbers(2, 3, 4, 5)
+	t := newTable("BACKUP", "TIME", "REPOS", "LAYERS", "SIZE", "ADDED", "CLUSTER").numbers(2, 3, 4, 5)
 	for _, s := range backups {
 		t.add(s.ID, s.Time, len(s.Repositories), s.Layers, bytesText(uint64(s.Bytes)),
-			bytesText(uint64(s.AddedBytes)))
+			bytesText(uint64(s.AddedBytes)), s.ClusterID)
 	}
 	return t
 }

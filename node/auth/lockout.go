@@ -18,6 +18,15 @@ const regainAccess = "restart a node with --auth-bootstrap-token-file FILE, wher
 	"random token of at least 32 characters, and send `cgctl --token-file FILE auth grant USER " +
 	"admin` and `auth token create USER` to that node"
 
+const lockedOut = "the last admin is gone"
+
+// SplitLockout divides a warning that no admin is left into the problem and its remedy. It is not
+// ok for other warnings.
+func SplitLockout(warning string) (problem, remedy string, ok bool) {
+	problem, remedy, ok = strings.Cut(warning, ". To get back in, ")
+	return problem, remedy, ok && strings.HasPrefix(problem, lockedOut)
+}
+
 // adminAccess summarizes the credentials of the users who have the admin role.
 type adminAccess struct {
 	untilMillis int64 // when the last of them expires; zero if there are none
@@ -52,7 +61,7 @@ func (a adminAccess) warnings(now time.Time, bootstrap, certificates bool) []str
 	if a.untilMillis > now.Add(expiryNotice).UnixMilli() {
 		return nil
 	}
-	text := "the last admin is gone: no user with that role has a valid token"
+	text := lockedOut + ": no user with that role has a valid token"
 	if a.untilMillis > now.UnixMilli() {
 		text = fmt.Sprintf("the last admin token expires at %s; `cgctl auth token create` makes another",
 			time.UnixMilli(a.untilMillis).UTC().Format(time.RFC3339))
