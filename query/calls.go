@@ -115,6 +115,9 @@ func (e *Env) relations(ctx context.Context, ref Ref, q question) (*Relations, e
 			return nil, err
 		}
 	}
+	if out.Relations, err = c.addRegistered(ctx, out.Relations); err != nil {
+		return nil, err
+	}
 	if q.local != nil && q.local(v.Props) {
 		ref.Repo = out.Symbol.RepoName
 	}

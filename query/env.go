@@ -161,6 +161,8 @@ type call struct {
 	uses   *uses.Finder       // see finder
 	// readUses is set if the answer has the gaps of the record of uses.
 	readUses bool
+	// registered has the callers that callerGaps found in that record.
+	registered []Relation
 	// constant is set if the answer does not depend on the graph.
 	constant bool
 	// about is the symbol whose relations are asked for, if any.

@@ -71,10 +71,14 @@ func (c *call) callerGaps(ctx context.Context, v *read.Vertex) error {
 	}
 	var places []string
 	for i, list := range found {
+		list = slices.DeleteFunc(list, func(p uses.Place) bool {
+			return i > 0 && (p.Weak || p.ByName())
+		})
+		if list, err = c.listRegistered(ctx, v, defs[i].Repo, list); err != nil {
+			return err
+		}
 		for _, p := range list {
-			if i == 0 || !p.Weak && !p.ByName() {
-				places = append(places, describePlace(p))
-			}
+			places = append(places, describePlace(p))
 		}
 	}
 	values, err := c.unrecordedValues(ctx, all)

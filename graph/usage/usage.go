@@ -33,7 +33,39 @@ const (
 	// Declares is no place: the origin's path is the id of a structural interface with a member of
 	// the name. See OfInterfaceMember.
 	Declares
+
+	// These are special cases of the ways above, about which more is known. See General.
+	Routed     // a Value that is given straight to a framework's router
+	Entry      // Decorated, so that a framework calls it
+	Managed    // Decorated, so that a framework constructs it
+	Provided   // Passed to a framework that constructs it
+	Lifecycle  // a Hook that a framework calls
+	Tag        // Decorated, so that templates can use it as a tag or filter
+	AsTag      // InTemplate, in the position of a tag or filter
+	AsVariable // InTemplate, neither called nor selected from a value
+	AsFunction // InTemplate, called but not selected from a value
+
+	// These are no places: the origin's path is the id of a component class. See OfTemplate.
+	Renders // the template's free names are members that the class itself declares
+	Shares  // they may mean something else too
 )
+
+// General returns the way of which w is a special case, or else w.
+func (w Way) General() Way {
+	switch w {
+	case Routed:
+		return Value
+	case Entry, Managed, Tag:
+		return Decorated
+	case Provided:
+		return Passed
+	case Lifecycle:
+		return Hook
+	case AsTag, AsVariable, AsFunction:
+		return InTemplate
+	}
+	return w
+}
 
 // AnyOwner is the name that stands for every type.
 const AnyOwner = "*"
@@ -72,6 +104,9 @@ func OfSymbol(repo graph.RepoID, symbol graph.VertexID) graph.VertexID {
 func OfInterfaceMember(repo graph.RepoID, name string) graph.VertexID {
 	return OfName(repo, "."+name)
 }
+
+// OfTemplate returns the subject for the components that have a file as their template.
+func OfTemplate(repo graph.RepoID, path string) graph.VertexID { return OfName(repo, "/"+path) }
 
 // Patterns returns the subjects of the computed names that can give a name: "on_*" and "*_click"
 // for on_click, "on*" and "*Click" for onClick.

@@ -1,7 +1,6 @@
 package lang
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/codegraphdb/codegraph/graph"
@@ -60,7 +59,7 @@ func NewFacts(owner *graph.OwnerFacts, f *File) *Facts {
 
 // RepositoryKey returns the key of a repository's vertex.
 func RepositoryKey(repo graph.RepoID) string {
-	return pathSymbol(repo, []string{"."})
+	return graph.PathKey(repo, []string{"."})
 }
 
 // FileKey returns the key of a file's or directory's vertex.
@@ -68,15 +67,7 @@ func FileKey(repo graph.RepoID, p string) string {
 	if p == "" {
 		return RepositoryKey(repo)
 	}
-	return pathSymbol(repo, strings.Split(p, "/"))
-}
-
-func pathSymbol(repo graph.RepoID, parts []string) string {
-	s := graph.Symbol{Manager: graph.ManagerRepo, Package: strconv.FormatUint(uint64(repo), 10)}
-	for _, p := range parts {
-		s.Descriptors = append(s.Descriptors, graph.Descriptor{Kind: graph.NamespaceDesc, Name: p})
-	}
-	return s.String()
+	return graph.PathKey(repo, strings.Split(p, "/"))
 }
 
 // Scope is a Definition whose body is being looked at: what edges start from.

@@ -13,7 +13,7 @@ const maxConfigBytes = 256 << 10
 
 func isConfig(file string) bool {
 	base, dirs := path.Base(file), strings.Split(path.Dir(file), "/")
-	if dataFiles[base] ||
+	if dataFiles[base] || strings.HasPrefix(base, "messages_") && path.Ext(base) == ".properties" ||
 		slices.ContainsFunc(dirs, func(d string) bool { return dataDirectories[d] }) {
 		return false
 	}

@@ -123,7 +123,7 @@ func (s *source) head(v *graph.Vertex, first int, overrides bool) {
 			s.symbol(usage.Fixture, v.ID, s.start(i))
 		case !inertDecorators[text] || s.at(name+1) == "(" && s.at(s.after(name+1)) == "," &&
 			s.attributes != "@":
-			s.symbol(usage.Decorated, v.ID, s.start(i))
+			s.decorated(v, i, name)
 		}
 		i = next
 	}

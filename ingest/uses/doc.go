@@ -2,13 +2,14 @@
 //
 // It runs after the resolver, on tokens and on the edges that the resolver made, so one
 // implementation serves every language. What differs between languages and frameworks is in the
-// tables of facts.go.
+// tables of facts.go and frameworks.go.
 //
 //	record.go       entries, and the entry points
 //	lex.go          tokens of source code
 //	strings.go      names in strings and symbols
 //	values.go       owners that are passed on or indexed by computed names
 //	definitions.go  decorators, hooks and base classes
+//	registrations.go  routes, components and other registrations that a framework explains
 //	template.go     expressions in templates
 //	config.go       values in configuration files
 //

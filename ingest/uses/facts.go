@@ -174,6 +174,6 @@ var (
 		Dockerfile Containerfile`)
 	// dataFiles and the files in dataDirectories name no code.
 	dataFiles = words(`package-lock.json npm-shrinkwrap.json pnpm-lock.yaml tsconfig.json
-		jsconfig.json compile_commands.json .codegraph-policy.yaml`)
+		jsconfig.json messages.properties compile_commands.json .codegraph-policy.yaml`)
 	dataDirectories = words(`locale locales i18n translations testdata __snapshots__`)
 )

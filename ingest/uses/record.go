@@ -136,6 +136,7 @@ func (r *recorder) offset(line, column uint32) int {
 type source struct {
 	*recorder
 	*dialect
+	registrations
 	tokens   []token
 	edges    []graph.Edge // of the resolver
 	vertices map[graph.VertexID]*graph.Vertex
@@ -164,7 +165,9 @@ func newSource(r *recorder, d *dialect, code string) *source {
 }
 
 func (s *source) record(notes lang.Notes) {
+	s.readRegistrations()
 	s.definitions()
+	s.lifecycles()
 	for i := range s.edges {
 		if e := &s.edges[i]; !e.DstForeign && (e.Type == graph.Calls ||
 			s.quotedTypes && e.Type == graph.UsesType) {

@@ -259,9 +259,23 @@ func (r *recorder) expression(way usage.Way, from, to int) {
 		case isWordByte(c) && c != '$':
 			end := wordEnd(src, at)
 			if word := src[at:end]; !isDigit(c) && !keywords[word] {
-				r.name(way, word, at)
+				r.name(position(way, src[from:at], src[end:]), word, at)
 			}
 			at = end - 1
 		}
 	}
+}
+
+// position refines the way of a name in a template by the code before and after it.
+func position(way usage.Way, before, after string) usage.Way {
+	before = strings.TrimRight(before, " \t\r\n")
+	switch {
+	case way != usage.InTemplate || strings.HasSuffix(before, "."):
+		return way
+	case before == "{%" || strings.HasSuffix(before, "|") && !strings.HasSuffix(before, "||"):
+		return usage.AsTag
+	case strings.HasPrefix(after, "("):
+		return usage.AsFunction
+	}
+	return usage.AsVariable
 }

@@ -59,7 +59,11 @@ func (s *source) callableValues() {
 			s.symbol(usage.Value, e.Dst, max(s.offset(from.Span.Line, from.Span.Column), 0))
 		}
 		s.eachSite(e, func(at int) {
-			if !s.resolved[at] && !s.exports(s.from(at)) {
+			switch i := s.from(at); {
+			case s.resolved[at] || s.exports(i):
+			case s.isRouted(e.Dst, i):
+				s.symbol(usage.Routed, e.Dst, at)
+			default:
 				s.symbol(usage.Value, e.Dst, at)
 			}
 		})
@@ -115,6 +119,8 @@ func (s *source) value(i int, of graph.VertexID, what operand) int {
 	case !isValue || !s.standsAlone(first, next) || inspectors[s.at(callee)]:
 	case s.at(s.open(first)) == "(" && s.is(s.open(first)-1, ",") && // isinstance(x, (A, B))
 		inspectors[s.at(s.callee(s.open(first)))]:
+	case what == class && s.isProvided(first):
+		s.symbol(usage.Provided, of, s.start(i))
 	case what == class || what == object:
 		s.symbol(usage.Passed, of, s.start(i))
 	case s.leavesRepository(first):

@@ -84,9 +84,9 @@ func (f *Finder) basesOf(ctx context.Context, v *graph.Vertex) (out []Base, err 
 		return out, nil // it implements nothing
 	}
 	for _, e := range f.record.edges[usage.OfInterfaceMember(v.Repo, v.Name)] {
-		o := f.origin(&e)
+		o := f.origin(e.Other)
 		id, ok := graph.ParseVertexID(o.Path)
-		if !ok || !sameFamily(o, v) || slices.Contains(declared, id) {
+		if !ok || !sameFamily(o.Origin, v) || slices.Contains(declared, id) {
 			continue
 		}
 		members, err := f.structuralBases(ctx, v, id, heirs)

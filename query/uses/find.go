@@ -20,6 +20,8 @@ type Place struct {
 	// Weak places apply to all members of a type alike, or probably mean something else. They count
 	// only for a symbol that no code other than tests uses, which suggests that they are its use.
 	Weak bool
+	// Calls is set if all that the place does is known: a framework or a template calls the symbol.
+	Calls bool
 }
 
 var descriptions = map[usage.Way]string{
@@ -104,6 +106,9 @@ func (f *Finder) Find(ctx context.Context, symbols []*graph.Vertex, keep Keep) (
 	if err == nil {
 		err = f.fetch(ctx, origins)
 	}
+	if err == nil {
+		err = f.loadComponents(ctx, symbols, subjects)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -172,11 +177,18 @@ func propertyNames(v *graph.Vertex) []string {
 	return nil
 }
 
-func (f *Finder) origin(e *graph.HalfEdge) usage.Origin {
-	o, ok := f.origins[e.Other]
+// origin has the general way in Way.
+type origin struct {
+	usage.Origin
+	special usage.Way
+}
+
+func (f *Finder) origin(id graph.VertexID) origin {
+	o, ok := f.origins[id]
 	if !ok {
-		o, _ = usage.ParseOrigin(f.vertices[e.Other].Key)
-		f.origins[e.Other] = o
+		o.Origin, _ = usage.ParseOrigin(f.vertices[id].Key)
+		o.Way, o.special = o.Way.General(), o.Way
+		f.origins[id] = o
 	}
 	return o
 }
@@ -187,16 +199,21 @@ func (f *Finder) places(v *graph.Vertex, subjects []subject) (out []Place) {
 	for _, s := range subjects { // the symbol itself comes first
 		for i := range f.record.edges[s.id] {
 			e := &f.record.edges[s.id][i]
-			o := f.origin(e)
+			o := f.origin(e.Other)
 			fixture = fixture || o.Way == usage.Fixture && s.role == itself
-			if !sameFamily(o, v) || o.Way == usage.Parameter && !fixture {
+			if !sameFamily(o.Origin, v) || o.Way == usage.Parameter && !fixture {
 				continue
 			}
-			applies, weak := f.applies(v, s.role, o)
+			applies, weak := f.applies(v, s.role, o.Origin)
+			calls := false
+			if applies {
+				applies, calls = f.explain(v, s.role, o, subjects)
+			}
 			capped := weak && s.role != ownName
 			for j := 0; applies && j < len(e.Sites) && (!capped || weakOnes < mostWeak); j++ {
 				at := graph.Place{Path: o.Path, Line: e.Sites[j].Line + 1, Column: e.Sites[j].Column}
-				out = append(out, Place{at, o.Way, s.role > itself || s.role == typeName, weak})
+				out = append(out, Place{at, o.Way, s.role > itself || s.role == typeName, weak,
+					calls})
 				if capped {
 					weakOnes++
 				}
@@ -289,6 +306,9 @@ func (f *Finder) dropWeak(ctx context.Context, symbols []*graph.Vertex, places [
 	isWeak := func(p Place) bool { return p.Weak && (keep == KeepNone || !p.ByName()) }
 	var ids []graph.VertexID
 	for i, v := range symbols {
+		if keep == KeepNone && slices.ContainsFunc(places[i], func(p Place) bool { return p.Calls }) {
+			places[i] = slices.DeleteFunc(places[i], isWeak)
+		}
 		if slices.ContainsFunc(places[i], isWeak) {
 			ids = append(ids, v.ID)
 		}

@@ -112,7 +112,7 @@ func (r *relation) closure(ids ...graph.VertexID) []graph.VertexID {
 type Finder struct {
 	g        Graph
 	vertices map[graph.VertexID]*graph.Vertex
-	origins  map[graph.VertexID]usage.Origin
+	origins  map[graph.VertexID]origin
 
 	record, parents, members, supertypes, subtypes, users, overridden *relation
 }
@@ -121,7 +121,7 @@ type Finder struct {
 func New(g Graph) *Finder {
 	const inherits graph.EdgeSet = 1<<graph.Extends | 1<<graph.Embeds
 	f := &Finder{g: g, vertices: map[graph.VertexID]*graph.Vertex{},
-		origins:    map[graph.VertexID]usage.Origin{},
+		origins:    map[graph.VertexID]origin{},
 		record:     newRelation(true, 1<<usage.EdgeType),
 		parents:    newRelation(false, 1<<graph.Contains),
 		members:    newRelation(true, 1<<graph.Contains),
