@@ -35,7 +35,7 @@ const (
 	Declares
 
 	// These are special cases of the ways above, about which more is known. See General.
-	Routed     // a Value that is given straight to a framework's router
+	Routed     // a Value that is given straight to a router, or to a library that only calls it
 	Entry      // Decorated, so that a framework calls it
 	Managed    // Decorated, so that a framework constructs it
 	Provided   // Passed to a framework that constructs it

@@ -15,6 +15,9 @@ type registrations struct {
 	own       map[int]bool               // offsets of the names that lead into the repository
 	routes    map[route]bool             // see isRouted
 	managed   map[graph.VertexID]hookSet // the lifecycle methods of each class
+	takers    map[int]bool               // offsets of the calls of callbackTakers
+	// foreignTemplates is set if a string of the file is a template, but not of a known component.
+	foreignTemplates bool
 }
 
 type hookSet = map[string]bool
@@ -27,8 +30,16 @@ type route struct {
 
 func (s *source) readRegistrations() {
 	s.routes, s.managed, s.own = map[route]bool{}, map[graph.VertexID]hookSet{}, map[int]bool{}
+	s.takers = map[int]bool{}
 	if len(frameworks[s.families]) > 0 {
 		s.readImports()
+	}
+	for i := 0; s.dialect == script && len(s.imports) > 0 && i < len(s.tokens); i++ {
+		if s.kind(i) == tokenString && s.isTemplate(i) {
+			decorator := s.callee(s.open(i))
+			s.foreignTemplates = s.foreignTemplates || s.at(i-2) != "template" || decorator < 0 ||
+				s.frameworkOf(decorator).component != s.at(decorator)
+		}
 	}
 	for i := range s.edges {
 		e := &s.edges[i]
@@ -38,6 +49,22 @@ func (s *source) readRegistrations() {
 			}
 		} else if len(s.wildcards) > 0 && !e.DstForeign {
 			s.eachSite(e, func(at int) { s.own[at] = true })
+		} else if e.DstForeign && (s.quotedTypes || s.strings == exportedString) {
+			s.libraryEdge(e)
+		}
+	}
+}
+
+// libraryEdge notes the bases and the calls of which the facts know something.
+func (s *source) libraryEdge(e *graph.Edge) {
+	switch e.Type {
+	case graph.Extends:
+		if hooks := baseLifecycles[outsideOf(e.DstKey)]; hooks != nil {
+			s.managed[e.Src] = hooks
+		}
+	case graph.Calls, graph.Instantiates:
+		if o := outsideOf(e.DstKey); callbackTakers[o.library][o.name] {
+			s.eachSite(e, func(at int) { s.takers[at] = true })
 		}
 	}
 }
@@ -162,9 +189,9 @@ func (s *source) component(v *graph.Vertex, open int) {
 			continue
 		case s.at(i) == "templateUrl":
 			file = path.Join(path.Dir(file), strings.Trim(s.at(i+2), "\"'`"))
-			if !s.extends(s.after(open)) {
-				way = usage.Renders
-			}
+		}
+		if !s.extends(s.after(open)) && (file != s.facts.Path || !s.foreignTemplates) {
+			way = usage.Renders
 		}
 		e := s.edgeTo(usage.Origin{Path: v.ID.String(), Way: way, Families: s.families})
 		e.Src = usage.OfTemplate(s.facts.Repo, file)
@@ -194,17 +221,25 @@ func (s *source) lifecycles() {
 		hooks := s.managed[class.ID]
 		if _, base, ok := strings.Cut(class.Signature, "< "); ok && s.symbols {
 			base, _, _ = strings.Cut(base, "[")
-			hooks = baseLifecycles[strings.TrimSpace(base)]
+			library, name, _ := strings.Cut(strings.TrimSpace(base), "::")
+			hooks = baseLifecycles[outside{library, name}]
 		}
-		if at := s.offset(m.Span.Line, m.Span.Column); at >= 0 && hooks[m.Name] {
+		prefix, _, _ := strings.Cut(m.Name, "_")
+		if at := s.offset(m.Span.Line, m.Span.Column); at >= 0 &&
+			(hooks[m.Name] || prefix != m.Name && hooks[prefix+"_*"]) {
 			s.symbol(usage.Lifecycle, m.ID, at)
 		}
 	}
 }
 
-// isRouted reports whether the name at token i gives a handler straight to a framework's router.
+// isRouted reports whether the name at token i gives a handler straight to a framework's router,
+// or to a library function that only calls it.
 func (s *source) isRouted(handler graph.VertexID, i int) bool {
 	open := s.open(i)
+	if callee := s.callee(i); callee >= 0 && s.takers[s.start(callee)] {
+		first, next, _ := s.extent(i, object)
+		return s.is(first-1, "(", ",", "=") && s.is(next, ",", ")")
+	}
 	if s.at(open-1) == "HandlerFunc" && !s.routes[route{handler, open}] {
 		open = s.open(open)
 	}
@@ -213,12 +248,22 @@ func (s *source) isRouted(handler graph.VertexID, i int) bool {
 
 // isProvided reports whether the class that starts at a token is given to a framework to construct.
 func (s *source) isProvided(first int) bool {
-	if callee := s.callee(first); callee == first-2 {
-		return s.frameworkOf(callee).injectors[s.at(callee)]
+	if callee := s.callee(first); callee >= 0 && callee == first-2 {
+		f, _ := s.frameworkOfCall(callee)
+		return f.injectors[s.at(callee)]
 	}
 	list := s.open(first)
 	decorator := s.callee(s.open(list))
-	f := s.frameworkOf(decorator)
+	f, container := s.frameworkOfCall(decorator)
 	return s.at(list) == "[" && s.at(list-1) == ":" && f.lists[s.at(list-2)] &&
-		f.classes[s.at(decorator)] && s.is(first-1, "[", ",")
+		(container || f.classes[s.at(decorator)]) && s.is(first-1, "[", ",")
+}
+
+// frameworkOfCall is frameworkOf, and also knows the methods of a framework's container.
+func (s *source) frameworkOfCall(callee int) (f *framework, container bool) {
+	if f = s.frameworkOf(callee - 2); s.at(callee-1) == "." && f.container != "" &&
+		s.at(callee-2) == f.container {
+		return f, true
+	}
+	return s.frameworkOf(callee), false
 }

@@ -18,8 +18,7 @@ func (s *source) text(i int) {
 		if symbolLookups[s.at(s.callee(i))] || s.inAttribute(i) {
 			s.qualified(usage.InString, body, start)
 		}
-	case strings.Contains(body, "{{") || strings.Contains(body, "{%") ||
-		s.at(i-1) == ":" && s.at(i-2) == "template":
+	case s.isTemplate(i):
 		s.template(start, start+len(body), markup{})
 	case s.attributes == "@" && s.inAttribute(i) && strings.ContainsAny(body, "(#"):
 		s.expression(usage.InString, start, start+len(body)) // such as Spring's "@auth.owns(#id)"
@@ -27,6 +26,12 @@ func (s *source) text(i int) {
 	case !s.pattern(i, body, start) && !s.isData(i):
 		s.qualified(usage.InString, body, start)
 	}
+}
+
+// isTemplate reports whether a string is a template.
+func (s *source) isTemplate(i int) bool {
+	return strings.Contains(s.at(i), "{{") || strings.Contains(s.at(i), "{%") ||
+		s.at(i-1) == ":" && s.at(i-2) == "template"
 }
 
 // isDocumentation reports whether a string is a statement of its own.

@@ -19,6 +19,10 @@ func (f *Finder) explain(v *graph.Vertex, r role, o origin, subjects []subject) 
 		return true, r == itself
 	case usage.Managed, usage.Provided:
 		return true, r == itself || r == owner && v.Kind == graph.Constructor
+	case usage.Parameter: // elsewhere the fixture is visible only by an import or as a plugin
+		dir := path.Dir(v.Path)
+		return true, r == ownName && (o.Path == v.Path || path.Base(v.Path) == "conftest.py" &&
+			(dir == "." || strings.HasPrefix(o.Path, dir+"/")))
 	case usage.AsTag:
 		return true, r == ownName && f.isTag(v)
 	}
