@@ -39,7 +39,8 @@ var frameworks = map[graph.LanguageSet][]framework{
 		descriptions: words(`HttpCode Header Redirect Render Version UseGuards UsePipes UseFilters
 			ApiOperation ApiResponse ApiOkResponse ApiCreatedResponse ApiBearerAuth ApiTags 
 			ApiUseTags ApiParam ApiQuery ApiBody`),
-		classes:   words(`Controller Injectable Module Global UseGuards ApiBearerAuth ApiTags ApiUseTags`),
+		classes: words(`Controller Injectable Module Global UseGuards ApiBearerAuth
+			ApiTags ApiUseTags`),
 		injectors: words(`Inject`),
 		lists:     words(`imports exports controllers providers`),
 		lifecycle: words(`onModuleInit onModuleDestroy onApplicationBootstrap onApplicationShutdown
@@ -80,7 +81,8 @@ var (
 		"django": words(`RunPython`),
 		"slices": words(`SortFunc SortStableFunc SortedFunc IndexFunc ContainsFunc DeleteFunc
 			CompactFunc EqualFunc MinFunc MaxFunc`),
-		"strings":       words(`Map FieldsFunc IndexFunc ContainsFunc TrimFunc TrimLeftFunc TrimRightFunc`),
+		"strings": words(`Map FieldsFunc IndexFunc ContainsFunc TrimFunc TrimLeftFunc
+			TrimRightFunc`),
 		"sort":          words(`Slice SliceStable Search`),
 		"path/filepath": words(`Walk WalkDir`),
 	}

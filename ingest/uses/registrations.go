@@ -193,6 +193,11 @@ func (s *source) component(v *graph.Vertex, open int) {
 		if !s.extends(s.after(open)) && (file != s.facts.Path || !s.foreignTemplates) {
 			way = usage.Renders
 		}
+		link := entry{way: way, name: file, symbol: v.ID}
+		if _, again := s.entries[link]; again {
+			continue
+		}
+		s.entries[link] = len(s.facts.Edges)
 		e := s.edgeTo(usage.Origin{Path: v.ID.String(), Way: way, Families: s.families})
 		e.Src = usage.OfTemplate(s.facts.Repo, file)
 		s.facts.Edges = append(s.facts.Edges, e)
