@@ -264,3 +264,22 @@ func TestCheckReadsRecordOfUses(t *testing.T) {
 		}
 	}
 }
+
+// TestCheckReadsComponentTemplate removes a method that its component's template still calls.
+func TestCheckReadsComponentTemplate(t *testing.T) {
+	const head = "import { Component } from '@angular/core';\n" +
+		"@Component({ templateUrl: 'a.html' })\nexport class A {\n"
+	env, _ := ingestWithSource(t, writeTree(t, map[string]string{"a.ts": head + "save() {}\n}",
+		"a.html": `<a (click)="save()"></a>`}))
+	facts := runTree(t, writeTree(t, map[string]string{"a.ts": head + "}"}), Options{Repo: 7})
+	result, _, err := env.CheckChange(t.Context(), analysis.CheckRequest{Base: env.State(t.Context()),
+		Files: []analysis.ChangedFile{{Path: "a.ts", Facts: changeset.Encode(facts["a.ts"]),
+			Source: head + "}"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if b := result.Breaking; len(b) != 1 || len(b[0].Users) != 1 ||
+		b[0].Users[0].Site.Path != "a.html" {
+		t.Errorf("breaking changes %+v, want one that a.html uses", b)
+	}
+}

@@ -34,7 +34,8 @@ func (f *Finder) explain(v *graph.Vertex, r role, o origin, subjects []subject) 
 		return true, called && o.Path == v.Path
 	}
 	components := f.record.edges[usage.OfTemplate(v.Repo, o.Path)]
-	applies = len(components) == 0
+	// A member of an object, or one that a change has removed, has no class to compare.
+	applies = len(components) == 0 || isMember(v) && !f.inType(v)
 	for _, e := range components {
 		c := f.origin(e.Other)
 		id, _ := graph.ParseVertexID(c.Path)
