@@ -48,6 +48,8 @@ type Keeper struct {
 	// What follows belongs to Run.
 	applied uint64 // by all replicas, when it looked last
 	pause   time.Time
+	changed time.Time         // since when the replicas are not those of the topology
+	moving  time.Time         // when a replica was last seen moving
 	wait    time.Duration     // if the next build fails
 	writing []*cluster.Import // were open when too much was written for a build
 }
@@ -151,6 +153,10 @@ func (k *Keeper) step(ctx context.Context) error {
 	found := k.replicas(k.Views.State.Snapshot().Map())
 	t := k.now.Load()
 	if !t.same(found) {
+		if k.postpone(t, found) {
+			return nil
+		}
+		k.changed = time.Time{}
 		found.Topology = topology.New(found.shards, k.Budget)
 		if t != nil {
 			found.Inherit(t.Topology, func(p *topology.Part) bool {
@@ -194,6 +200,34 @@ func (k *Keeper) step(ctx context.Context) error {
 		return err
 	}
 	return k.refresh(ctx, t, read)
+}
+
+const (
+	// maxPostponed is how long a topology may lag behind the node's replicas while they move.
+	maxPostponed = 30 * time.Second
+	// betweenMoves covers the pause in which the next moves of a rebalancing are planned.
+	betweenMoves = 3 * time.Second
+)
+
+// postpone reports whether more replicas are moving, so that renumbering the topology for each one
+// would take CPU from queries in vain. Meanwhile, the parts of replicas that have left are dropped.
+func (k *Keeper) postpone(t, found *kept) bool {
+	if k.changed.IsZero() {
+		k.changed = time.Now()
+	}
+	if open, _ := k.Views.State.Snapshot().Operators(); len(open) > 0 {
+		k.moving = time.Now()
+	}
+	if t == nil || t.cutover != found.cutover || time.Since(k.moving) > betweenMoves ||
+		time.Since(k.changed) > maxPostponed {
+		return false
+	}
+	for _, p := range t.Parts() {
+		if built, _ := p.State(); built && found.states[p.Shard()] != t.states[p.Shard()] {
+			p.Drop()
+		}
+	}
+	return true
 }
 
 // calm tells whether nothing was applied since the last look.
