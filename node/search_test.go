@@ -171,18 +171,19 @@ func TestReplicasSearchAlike(t *testing.T) {
 	rest, tree := others(nodes, away), randomTree(0, 150)
 	s, lost := newSearcher(t, rest[0]), away.groups.Get(1)
 	token := s.ingest("r", tree, codegraph.IndexDefault)
+	s.want(&queryv1.SearchRequest{Text: "retry"}, "F...")
 	away.crash()
+	for !cutBehind(t, rest, 1, lost.LastIndex()) {
+		im := begin(rest[0], "filler", "1")
+		stream(im, withRepo(im, wide("big", 400<<10)), 1)
+		im.commit()
+	}
 	for seed := range uint64(4) {
 		s.want(&queryv1.SearchRequest{Text: "retry"}, "F...")
 		for pkg, lines := range randomTree(seed+1, 40>>seed) {
 			tree[pkg] = lines
 		}
 		token = s.ingest("r", tree, codegraph.IndexDefault)
-	}
-	for !cutBehind(t, rest, 1, lost.LastIndex()) {
-		im := begin(rest[0], "filler", "1")
-		stream(im, withRepo(im, wide("big", 400<<10)), 1)
-		token = im.commit().GetToken()
 	}
 	back, o := away.again(gossipAddrs(rest...)...), testOptions(t, "d")
 	o.BootstrapExpect, o.Join = 0, gossipAddrs(rest...)

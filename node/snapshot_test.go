@@ -66,8 +66,10 @@ func cutBehind(t *testing.T, nodes []*testNode, id, had uint64) bool {
 	return true
 }
 
-// smallLogs makes nodes truncate their logs early.
-func smallLogs(o *Options) { o.Host.Sizes.Snapshot = 128 << 10 }
+// smallLogs makes nodes truncate their logs early, but not before they hold several hundred entries
+// of one row. So the first cut is deep enough for cutBehind. There is no second one: the leader
+// pins its log for the snapshot that it is trying to send.
+func smallLogs(o *Options) { o.Host.Sizes.Snapshot = 2 << 20 }
 
 // A follower that was away while the log was truncated gets a snapshot, and is then equal to the
 // others, also after it is started once more.
