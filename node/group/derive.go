@@ -19,6 +19,9 @@ const (
 	sourceWait = 3 * time.Second
 	// deriveAgain is the pause after a failed attempt to derive an incoming shard.
 	deriveAgain = time.Second
+	// compactionPause keeps compactions from starting while a split or merge holds writes. Opening a
+	// store would wait for its first ones.
+	compactionPause = 2 * time.Second
 )
 
 // startDerived opens a replica of a shard that a split or merge made. A replica that does not exist
@@ -80,6 +83,7 @@ func (g *Set) derive(d cluster.Descriptor, rep cluster.Replica) (err error) {
 		return err
 	}
 	opts := g.deps.Shard
+	opts.Shared.HoldCompactions(compactionPause)
 	opts.FS, opts.ID, opts.Epoch, opts.Slots = fs, d.ID, foundingEpoch, d.Slots()
 	err = shard.Derive(g.ctx, g.deps.Dir.Shard(d.ID, stateDir), opts, sources...)
 	if err == nil {
@@ -128,6 +132,7 @@ func (g *Set) writeBaseSnapshot(d cluster.Descriptor) (err error) {
 // Flush writes this node's replicas of some shards to tables, which deriving from them would
 // otherwise have to do while writes wait.
 func (g *Set) Flush(shards []uint64) error {
+	g.deps.Shard.Shared.HoldCompactions(compactionPause)
 	for _, id := range shards {
 		if r := g.Get(id); r != nil {
 			if _, err := r.state.Flush(); err != nil {

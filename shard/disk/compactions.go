@@ -17,6 +17,7 @@ type compactions struct {
 
 	mu       sync.Mutex
 	idle     sync.Cond // granting has become false
+	held     time.Time // none starts before it
 	running  int
 	waiting  []*share // were refused; the first one is the next in turn
 	granting *share   // is being called back
@@ -112,7 +113,18 @@ func (s *share) Done() {
 
 // may tells whether a store may compact now. REQUIRES: mu.
 func (c *compactions) may(s *share) bool {
-	return c.running < c.limit && s.running < s.db.GetAllowedWithoutPermission()
+	return c.running < c.limit && s.running < s.db.GetAllowedWithoutPermission() &&
+		time.Now().After(c.held)
+}
+
+// HoldCompactions starts no compaction for a while, in any store. It does nothing on nil.
+func (s *Shared) HoldCompactions(d time.Duration) {
+	if s == nil {
+		return
+	}
+	s.compactions.mu.Lock()
+	defer s.compactions.mu.Unlock()
+	s.compactions.held = time.Now().Add(d)
 }
 
 // forget takes a store from those that wait. REQUIRES: mu.
