@@ -19,8 +19,8 @@ const (
 	sourceWait = 3 * time.Second
 	// deriveAgain is the pause after a failed attempt to derive an incoming shard.
 	deriveAgain = time.Second
-	// compactionPause keeps compactions from starting while a split or merge holds writes. Opening a
-	// store would wait for its first ones.
+	// compactionPause keeps compactions from starting while a split or merge holds writes. New
+	// stores start several at once, which delays their opening and first writes by seconds.
 	compactionPause = 2 * time.Second
 )
 
