@@ -176,8 +176,7 @@ func rowsBytes(before row, rows []row) (n int64) {
 	for _, w := range rows {
 		own = append(own[:0], w...)
 		for i := range min(len(before), len(own)) {
-			a, _ := before[i].([]any)
-			if b, _ := own[i].([]any); len(b) > 0 && len(a) == len(b) && &a[0] == &b[0] {
+			if sameList(before[i], own[i]) {
 				own[i] = nil
 			}
 		}

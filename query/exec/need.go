@@ -12,8 +12,10 @@ import (
 func (x *run) prepare(b batch, n *plan.Need) error {
 	var edges []*read.EdgeHandle
 	for _, slot := range n.Edges {
-		for _, v := range b.cols[slot] {
-			edges = collectEdges(edges, v)
+		for i, v := range b.cols[slot] {
+			if i == 0 || !sameList(v, b.cols[slot][i-1]) {
+				edges = collectEdges(edges, v)
+			}
 		}
 	}
 	if len(edges) > 0 {
@@ -30,13 +32,23 @@ func (x *run) prepare(b batch, n *plan.Need) error {
 	}
 	var vs []*read.Vertex
 	for _, slot := range n.Vertices {
-		for _, v := range b.cols[slot] {
+		for i, v := range b.cols[slot] {
+			if i > 0 && sameList(v, b.cols[slot][i-1]) {
+				continue
+			}
 			if vs = collectVertices(vs, v); len(vs) == 1 {
 				vs = slices.Grow(vs, b.n-1)
 			}
 		}
 	}
 	return x.r.Fetch(x.ctx, vs, n.Doc)
+}
+
+// sameList reports whether two values are one list in memory, as in the rows after an UNWIND.
+func sameList(a, b any) bool {
+	x, _ := a.([]any)
+	y, _ := b.([]any)
+	return len(x) > 0 && len(x) == len(y) && &x[0] == &y[0]
 }
 
 // collectVertices appends the vertices in a value.
