@@ -29,6 +29,7 @@ const (
 type rebalanceReport struct {
 	RestP99     float64  `json:"rest_p99_ms"`
 	MovingP99   float64  `json:"moving_p99_ms"`
+	SettlingP99 float64  `json:"settling_p99_ms"` // in the 10 s after the moves
 	MoveSeconds float64  `json:"move_seconds"`
 	Imbalance   float64  `json:"imbalance_percent"` // of the node farthest from the mean
 	LaterMoves  int      `json:"later_moves"`
@@ -125,6 +126,12 @@ func (b *rebalanceBench) grow(ctx context.Context, source string) error {
 	if err != nil {
 		return err
 	}
+	// Nodes rebuild their caches after the moves, which must not raise the baseline.
+	settling, err := b.during(ctx, rebalanceRead)
+	if err != nil {
+		return err
+	}
+	b.report.SettlingP99 = drive.Quantile(settling, 0.99)
 	after, err := b.during(ctx, rebalanceRead)
 	if err != nil {
 		return err
@@ -185,8 +192,8 @@ func (r *rebalanceReport) print() (missed int, err error) {
 		name, text string
 		met        bool
 	}{
-		{"read p99", fmt.Sprintf("%.1f ms at rest, %.1f ms during %.0f s of moves", r.RestP99,
-			r.MovingP99, r.MoveSeconds), r.MovingP99 <= 2*r.RestP99},
+		{"read p99", fmt.Sprintf("%.1f ms at rest, %.1f ms during %.0f s of moves, %.1f ms just after",
+			r.RestP99, r.MovingP99, r.MoveSeconds, r.SettlingP99), r.MovingP99 <= 2*r.RestP99},
 		{"balance", fmt.Sprintf("within %.0f %% of the mean, %d later moves", r.Imbalance, r.LaterMoves),
 			r.Imbalance <= 15 && r.LaterMoves == 0},
 		{"longest write", fmt.Sprintf("%.0f ms at rest, %.0f ms splitting %.0f MB, %.0f ms merging",

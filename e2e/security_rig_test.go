@@ -44,9 +44,11 @@ func newSecured(t *testing.T, binary string, founders, nodes int, args ...string
 				expect = 0
 			}
 			// The founders would wait for every address, and the other nodes start later.
-			join := strings.Split(cmd.Args[slices.Index(cmd.Args, "--join")+1], ",")[:founders]
-			cmd.Args = append(cmd.Args, fmt.Sprint("--bootstrap-expect=", expect),
-				"--join="+strings.Join(join, ","))
+			if at := slices.Index(cmd.Args, "--join"); at >= 0 { // a single node has none
+				join := strings.Split(cmd.Args[at+1], ",")[:founders]
+				cmd.Args = append(cmd.Args, fmt.Sprint("--bootstrap-expect=", expect),
+					"--join="+strings.Join(join, ","))
+			}
 			return cmd.Start()
 		}})
 	if err != nil {

@@ -108,8 +108,8 @@ func (n *Node) toLeader(ctx context.Context, id uint64, members []string,
 			continue
 		}
 		state := n.meta.state.Snapshot()
-		if state.Map().Shard(id) == nil && id != cluster.MetaShard { // writes wait for its first leader
-			pause = retryPause
+		if m := state.Map(); m.Shard(id) == nil && m.Find(id) != nil && !m.Replaced(id) {
+			pause = retryPause // a split or merge holds writes until this new shard has a leader
 		}
 		select {
 		case <-ctx.Done():

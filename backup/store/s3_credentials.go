@@ -125,5 +125,5 @@ func (p *sharedProfile) RetrieveWithCredContext(cc *credentials.CredContext) (
 	case path || unstarted || strings.Contains(summary, "SSO"):
 		return value, err
 	}
-	return value, errors.New(summary) // a syntax error goes on to quote its line, perhaps a key
+	return value, errors.New(summary) // a syntax error also quotes its line, perhaps a key
 }

@@ -90,3 +90,5 @@ func TestOperatorsGoOnAlone(t *testing.T) {
 		<-ended
 	})
 }
+
+func (*fakeNode) Drain(context.Context, *cluster.Operator) {}

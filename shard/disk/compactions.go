@@ -17,7 +17,8 @@ type compactions struct {
 
 	mu       sync.Mutex
 	idle     sync.Cond // granting has become false
-	held     time.Time // none starts before it
+	held     time.Time // none starts before it, unless a store is stalled
+	stalled  int       // stores whose writes wait for a flush or compaction
 	running  int
 	waiting  []*share // were refused; the first one is the next in turn
 	granting *share   // is being called back
@@ -114,7 +115,30 @@ func (s *share) Done() {
 // may tells whether a store may compact now. REQUIRES: mu.
 func (c *compactions) may(s *share) bool {
 	return c.running < c.limit && s.running < s.db.GetAllowedWithoutPermission() &&
-		time.Now().After(c.held)
+		(c.stalled > 0 || time.Now().After(c.held))
+}
+
+// watchStalls adds to a store's listener, so that a hold never keeps its writes waiting.
+func (c *compactions) watchStalls(l *pebble.EventListener) {
+	count := func(change int) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.stalled += change
+	}
+	begin, end := l.WriteStallBegin, l.WriteStallEnd
+	l.WriteStallBegin = func(info pebble.WriteStallBeginInfo) {
+		count(1)
+		go c.grant()
+		if begin != nil {
+			begin(info)
+		}
+	}
+	l.WriteStallEnd = func() {
+		count(-1)
+		if end != nil {
+			end()
+		}
+	}
 }
 
 // HoldCompactions starts no compaction for a while, in any store. It does nothing on nil.

@@ -48,6 +48,7 @@ func (o *Options) engine(dir string, disk vfs.FS) *pebble.Options {
 	if o.Shared != nil {
 		p.Cache, p.FileCache = o.Shared.cache, o.Shared.files
 		p.Experimental.CompactionScheduler = o.Shared.compactions.store()
+		o.Shared.compactions.watchStalls(p.EventListener)
 	}
 	if o.Brief {
 		p.DisableAutomaticCompactions, p.DisableTableStats = true, true
